@@ -57,6 +57,8 @@ module dev.dcore.sim.engine {
   exports dev.dcore.sim.machines to
       dev.dcore.postgres,
       dev.dcore.sim;
+  exports dev.dcore.sim.monitoring.events to
+      dev.dcore.cli;
   exports dev.dcore.sim.monitoring.evidence to
       dev.dcore.cli;
   exports dev.dcore.sim.explain.spans to

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -149,6 +150,38 @@ final class SimCommandTest {
                 .mapToLong(count -> ((Number) count).longValue())
                 .sum()
             > 4);
+  }
+
+  /// Settling the nodes' own draws gives them equal ids, which fails every run.
+  private static Ended failing(String... options) {
+    Stream<String> words = Stream.of("membership", "--nodes=3", "--fault-seconds=2", "--settle=n");
+    return sim(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+  }
+
+  @Test
+  void theFailuresOfACampaignAreGroupedAndShownWithTheirEvents() throws IOException {
+    String text = failing("--runs=3").out();
+    List<JsonObject> failed = JsonObject.parse(failing("--runs=3", "--json").out()).list("failed");
+
+    assertTrue(
+        text.startsWith("membership, 3 nodes, seeds 1 to 3: fail, 0 of 3 runs passed"), text);
+    assertTrue(text.contains("and before that:") && text.contains("also with the seed"), text);
+    assertEquals(3, failed.size());
+    assertFalse(failed.getLast().texts("violations").isEmpty());
+  }
+
+  @Test
+  void aShrunkRunHasFewerNodesAndFaultsAndReplays() throws IOException {
+    Ended ended =
+        sim("membership", "--nodes=6", "--fault-seconds=2", "--settle=n", "--shrink", "--json");
+
+    JsonObject shrunk = JsonObject.parse(ended.out());
+    String[] words = shrunk.text("replay").split(" ", -1);
+    assertEquals(1, ended.exitCode());
+    assertTrue(
+        shrunk.text("replay").contains("--nodes 5 --seed 1 --fault-seconds 1 "), ended.out());
+    assertTrue(
+        sim(Arrays.copyOfRange(words, 2, words.length)).out().contains(shrunk.text("violation")));
   }
 
   @Test

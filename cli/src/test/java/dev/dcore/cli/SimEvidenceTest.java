@@ -128,7 +128,7 @@ final class SimEvidenceTest {
     for (Ended ended :
         List.of(
             run("--seed=2", "--runs=2"),
-            run("--seed=2", "--runs=2", "--guided"),
+            run("--seed=2", "--runs=2", "--fail-fast"),
             merge("--seed=2"))) {
       ended.says(1, "no request succeeded");
       assertTrue(ended.out().contains("no seed reached \"an order is taken\""), ended.out());

@@ -215,7 +215,9 @@ final class SimRunTest {
         }
         """);
 
-    assertSays("Lease.java:6: java.lang.IllegalStateException: no", run("--runs=2"));
+    Ended ended = run("--runs=2");
+    assertSays("Lease.java:6: java.lang.IllegalStateException: no", ended);
+    assertSays("(Lease.java:6)", ended);
   }
 
   @Test

@@ -7,7 +7,7 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
@@ -80,10 +80,9 @@ public final class WarmSimulator {
   private static String answer(long seed) {
     ProductScenario.Settings settings =
         ProductScenario.Settings.of(seed, ProductScenario.NODES_MIN);
-    ScenarioResult result =
-        new ProductScenario(settings, RunChoices.plain()).withPreemption().run();
+    RunResult result = new ProductScenario(settings, RunChoices.plain()).withPreemption().run();
     return result.passed()
-        ? String.valueOf(result.virtualSeconds())
+        ? String.valueOf(result.seconds())
         : "error: `./dcore sim cluster --no-swarm --seed " + seed + "` fails";
   }
 }

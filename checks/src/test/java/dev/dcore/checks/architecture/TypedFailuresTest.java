@@ -40,12 +40,22 @@ class TypedFailuresTest {
   private static final Pattern WORD = Pattern.compile("[a-z]{4,}");
 
   /// Identifiers that only look like prose. They occur in a certificate, the store, a message or a
-  /// variable.
+  /// variable, or name a kind of fault.
   private static final Set<String> IDENTIFIERS =
-      Set.of(" authority", "a restore", "own ", "place ", "trust both", "trust new", "otlp");
+      Set.of(
+          " authority",
+          "a restore",
+          "own ",
+          "place ",
+          "trust both",
+          "trust new",
+          "otlp",
+          "lost data",
+          "clock drift",
+          "slow network");
 
-  /// The simulator and the benchmarks read the traces and the output of the programs that they run.
-  private static final Pattern OBSERVERS = Pattern.compile("(sim|bench|testbed)\\..*");
+  /// The benchmarks and the testbed read the output of the programs that they run.
+  private static final Pattern OBSERVERS = Pattern.compile("(bench|testbed)\\..*");
 
   /// These classes parse the text of other programs, which offer nothing else to branch on.
   private static final Set<String> READ_FOREIGN_TEXT =
@@ -58,6 +68,12 @@ class TypedFailuresTest {
           "cli.queue.JobInput", // Jackson's errors
           "node.configuration.SettingValues",
           "postgres.server.Postmaster", // PostgreSQL's log
+          "sim.campaign.jupiter.SuiteExecution", // Testcontainers' errors
+          "sim.campaign.jupiter.TestNode", // JUnit's unique ids
+          "sim.costs.Heading", // the user's spreadsheet
+          "sim.loading.BenignRaces", // the names of generated fields
+          "sim.machines.Incarnation", // a simulated process's output
+          "sim.threads.agent.Agent", // the JVM's diagnostic command
           "io.transport.Encryption", // the names of TLS alerts
           "io.platform.OpenFiles"); // /proc/self/limits
 

@@ -68,6 +68,9 @@ class ReleasedManualIT {
               "--coordinator gossip",
               "--coordinator gossip --shared-keys=false"));
 
+  /// Options that are gone on purpose. The changelog says what to do instead.
+  private static final List<String> REMOVED_OPTIONS = List.of("--guided", "--forks");
+
   private static final Pattern COMMAND =
       Pattern.compile("(?ms)^#+ dcore ([a-z -]+)\n+```text\n(.*?)^```");
   private static final Pattern OPTION =
@@ -156,6 +159,7 @@ class ReleasedManualIT {
       assertTrue(names.contains(step.page()), step::toString);
       assertTrue(steps.contains(step.instruction()), step::toString);
     }
+    REMOVED_OPTIONS.forEach(option -> assertTrue(steps.contains("`" + option + "`"), option));
   }
 
   @Test
@@ -173,7 +177,9 @@ class ReleasedManualIT {
       for (MatchResult option : OPTION.matcher(command.group(2)).results().toList()) {
         for (String negation : List.of("", "no-")) {
           String name = option.group(1).replace("[no-]", negation).replace("[", "");
-          lines.add("./dcore " + command.group(1) + " " + name);
+          if (!REMOVED_OPTIONS.contains(name)) {
+            lines.add("./dcore " + command.group(1) + " " + name);
+          }
         }
       }
     }

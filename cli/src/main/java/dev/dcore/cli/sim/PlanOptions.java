@@ -9,8 +9,9 @@ import dev.dcore.cli.sim.options.FaultOptions;
 import dev.dcore.cli.sim.options.ShrinkOptions;
 import dev.dcore.cli.sim.options.Surprises;
 import dev.dcore.cli.sim.run.RunCommand;
-import dev.dcore.cli.sim.scenarios.ScenarioPlan;
+import dev.dcore.cli.sim.scenarios.ScenarioTarget;
 import dev.dcore.cli.sim.scenarios.SimScenario;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,22 +59,23 @@ final class PlanOptions {
               + "chaos/fault-3/happens; repeatable.")
   private List<String> disabledPrefixes = new ArrayList<>();
 
-  /// The options `--only` and `--forks`, which modify the random choices of a seed.
   @Mixin private Surprises surprises = new Surprises();
 
   /// Validates the options, and returns the plan for running the named scenario.
   ///
   /// @param multipleSeeds whether several seeds will be run. If so, swarm testing is on by default
-  ScenarioPlan plan(String scenario, boolean multipleSeeds) throws CommandFailed {
+  /// @param isShown whether a run is recorded even if it passes
+  TargetPlan plan(String scenario, boolean multipleSeeds, boolean isShown) throws CommandFailed {
     SimScenario found = SimScenario.find(scenario);
     if (found == null) {
       throw CommandFailed.unknown(
           "scenario", scenario, List.copyOf(SimScenario.descriptions().keySet()));
     }
-    int count = nodes == null ? found.defaultNodes() : nodes;
+    SimScenario.Nodes allowed = found.nodes();
+    int count = nodes == null ? allowed.usual() : nodes;
     require(
-        count >= found.nodesMin() && count <= found.nodesMax(),
-        "--nodes takes " + found.nodesMin() + " to " + found.nodesMax());
+        count >= allowed.min() && count <= allowed.max(),
+        "--nodes takes " + allowed.min() + " to " + allowed.max());
     require(faultSeconds == null || faultSeconds >= 0, "--fault-seconds takes 0 or more");
     require(!quiet || faultSeconds == null, "use --quiet or --fault-seconds, not both");
     require(seconds >= 0, "--seconds takes 0 or more");
@@ -82,14 +84,14 @@ final class PlanOptions {
     require(
         injectsFaults || !Boolean.TRUE.equals(swarm),
         "--swarm needs faults: leave out --quiet and --fault-seconds 0");
-    return new ScenarioPlan(
-        found,
-        count,
-        faults == null ? null : Duration.ofSeconds(faults),
-        Duration.ofSeconds(seconds),
-        swarm == null ? multipleSeeds && injectsFaults : swarm,
-        disabledPrefixes,
-        surprises.draws());
+    return new ScenarioTarget(
+            found,
+            faults == null ? null : Duration.ofSeconds(faults),
+            Duration.ofSeconds(seconds),
+            swarm == null ? multipleSeeds && injectsFaults : swarm,
+            List.copyOf(disabledPrefixes),
+            isShown)
+        .plan(count, surprises.draws());
   }
 
   /// Returns the command that runs a user's source file once. Rejects options that apply only to

@@ -8,18 +8,20 @@ import dev.dcore.cli.sim.options.ShrinkOptions;
 import dev.dcore.cli.sim.options.Usage;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.SimReport;
-import dev.dcore.cli.sim.scenarios.ScenarioPlan;
 import dev.dcore.cli.sim.scenarios.ScenarioReport;
+import dev.dcore.cli.sim.scenarios.ScenarioTarget;
 import dev.dcore.cli.sim.scenarios.SimCrash;
-import dev.dcore.sim.picture.Recording;
-import dev.dcore.sim.picture.RunPage;
-import dev.dcore.sim.picture.RunText;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.campaign.runner.Campaign;
+import dev.dcore.sim.campaign.runner.ReportFormat;
+import dev.dcore.sim.campaign.runner.Summary;
+import dev.dcore.sim.campaign.runner.TargetPlan;
+import dev.dcore.sim.campaign.seeds.SeedRunner;
+import dev.dcore.sim.scenario.RunResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,8 +36,6 @@ import picocli.CommandLine.Parameters;
       "With --report, writes an HTML report that includes all messages."
     })
 final class ShowCommand implements Callable<Integer> {
-  /// Maximum number of nodes. The diagram has a lane for each, and would be unreadable with more.
-  private static final int NODES_MAX = 200;
 
   @Mixin private Output output = new Output();
   @Mixin private PlanOptions options = new PlanOptions();
@@ -75,35 +75,32 @@ final class ShowCommand implements Callable<Integer> {
     Usage.require(
         !scenario.equals(SimCrash.WORD),
         SimCrash.WORD + " has no nodes to show: choose another scenario");
-    ScenarioPlan plan = options.plan(scenario, false);
-    Usage.require(
-        plan.nodes() <= NODES_MAX, "cannot show a run with more than " + NODES_MAX + " nodes");
-    long startNanos = System.nanoTime();
-    AtomicReference<@Nullable Recording> recordingRef = new AtomicReference<>();
-    ScenarioResult result =
-        plan.run(
-            seed,
-            plan.newChoices(_ -> false),
-            simulation -> recordingRef.set(Recording.of(simulation)));
-    Recording recording = recordingRef.get();
-    if (recording == null) {
-      throw new CommandFailed("the run did not begin: " + String.join("; ", result.violations()));
-    }
-    // Add the violations to the timeline.
-    result.violations().forEach(recording::broken);
-    String title = plan.title(seed);
-    if (report != null) {
-      ReportFile.write(
-          report, new RunPage(recording).html(title, plan.replay(seed), result.picture()));
-    }
-    List<String> lines = RunText.of(recording);
-    SimReport summary = ScenarioReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
-    String head = title + ": " + SimReport.verdict(result.passed()) + '\n';
-    summary.with("timeline", lines).withText(head + text(result, lines)).print(output);
-    return summary.exitCode();
+    return show(options.plan(scenario, false, true));
   }
 
-  private String text(ScenarioResult result, List<String> lines) {
+  private int show(TargetPlan plan) throws CommandFailed {
+    Usage.require(
+        plan.nodes() <= ScenarioTarget.SHOWN_NODES_MAX,
+        "cannot show a run with more than " + ScenarioTarget.SHOWN_NODES_MAX + " nodes");
+    Summary summary =
+        new Campaign(plan, new SeedRunner.Scope(seed, 1), null)
+            .run(ScenarioTarget.NO_LIMIT, 0, false);
+    RunResult result = summary.firstShown();
+    List<String> lines =
+        summary
+            .timeline()
+            .orElseThrow(
+                () -> new CommandFailed("the run cannot be recorded: " + result.violation()));
+    if (report != null) {
+      ReportFile.write(report, Objects.requireNonNull(summary.report(ReportFormat.HTML)));
+    }
+    String head = plan.title(seed) + ": " + SimReport.verdict(result.passed()) + '\n';
+    SimReport shown = ScenarioReport.of(plan, result, summary.wallSeconds());
+    shown.with("timeline", lines).withText(head + text(result, lines)).print(output);
+    return shown.exitCode();
+  }
+
+  private String text(RunResult result, List<String> lines) {
     return report == null
         ? String.join("\n", lines).indent(0)
             + "for all events and messages, add: --report run.html\n"

@@ -14,20 +14,22 @@ import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.cli.sim.run.MergeCommand;
 import dev.dcore.cli.sim.run.RunCommand;
-import dev.dcore.cli.sim.scenarios.ScenarioPlan;
 import dev.dcore.cli.sim.scenarios.ScenarioReport;
-import dev.dcore.cli.sim.scenarios.ScenarioSummary;
+import dev.dcore.cli.sim.scenarios.ScenarioTarget;
+import dev.dcore.cli.sim.scenarios.ScenarioTotals;
 import dev.dcore.cli.sim.scenarios.SimCrash;
 import dev.dcore.cli.sim.scenarios.SimScenario;
 import dev.dcore.cli.sim.script.ScriptCommand;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.runner.Campaign;
 import dev.dcore.sim.campaign.runner.Shrunk;
+import dev.dcore.sim.campaign.runner.Summary;
+import dev.dcore.sim.campaign.runner.Target;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.campaign.seeds.FinalReport;
 import dev.dcore.sim.campaign.seeds.Progress;
-import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.campaign.seeds.Shard;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -36,9 +38,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -135,17 +137,10 @@ public final class SimCommand implements Callable<Integer> {
       require(
           !shrinking.isEnabled() && !shrinking.writesTest(),
           "--shrink and --junit do not apply to crash: each failure is already a single crash");
-      require(
-          !limits.isGuided(),
-          "the crash scenario already tries every crash point: leave out --guided");
       require(!limits.isSet(), "--for, --jobs and --fail-fast do not apply to crash: use --runs");
       return crash();
     }
-    ScenarioPlan plan = plan(scenario);
-    if (isCampaign()) {
-      return campaign(plan, runs == null ? TIMED_RUNS_MAX : runs);
-    }
-    return shrinking.isEnabled() ? shrink(plan) : runSingleSeed(plan);
+    return campaign(plan(scenario));
   }
 
   /// Returns whether the user asked for a campaign, which runs the scenario with many seeds.
@@ -153,43 +148,28 @@ public final class SimCommand implements Callable<Integer> {
     return runs != null || limits.time() != null;
   }
 
-  private ScenarioPlan plan(String name) throws CommandFailed {
-    limits.check(runs != null);
-    ScenarioPlan plan = options.plan(name, isCampaign());
+  private TargetPlan plan(String name) throws CommandFailed {
+    limits.check();
+    TargetPlan plan = options.plan(name, isCampaign(), false);
+    ScenarioTarget target = ScenarioTarget.of(plan);
     require(runs == null || runs > 0, "--runs takes a positive number");
     require(
         !isCampaign() || choices == null,
-        "--choices works with a single run: leave out --runs, --for and --guided");
+        "--choices works with a single run: leave out --runs and --for");
     require(
         !isCampaign() || picture == null,
-        "--picture works with a single run: leave out --runs, --for and --guided");
+        "--picture works with a single run: leave out --runs and --for");
     require(
-        picture == null || plan.scenario() == SimScenario.RAFT, "--picture works with raft only");
+        picture == null || target.scenario() == SimScenario.RAFT, "--picture works with raft only");
     require(choices == null || !shrinking.isEnabled(), "use --choices or --shrink, not both");
     shrinking.check(plan.draws().only());
     require(
-        !shrinking.writesTest() || plan.settled().isEmpty(),
+        !shrinking.writesTest() || target.settled().isEmpty(),
         "use --junit or --settle, not both: the generated test cannot apply --settle");
     return plan;
   }
 
-  private int runSingleSeed(ScenarioPlan plan) throws CommandFailed {
-    RunChoices runChoices = plan.newChoices(label -> choices != null);
-    long startNanos = System.nanoTime();
-    ScenarioResult result = plan.run(seed, runChoices);
-    if (result.passed()) {
-      runChoices.warnIfStale();
-    }
-    SimReport report = ScenarioReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
-    if (choices != null) {
-      write(choices, runChoices);
-    }
-    report.print(output);
-    writePicture(result);
-    return report.exitCode();
-  }
-
-  private void writePicture(ScenarioResult result) throws CommandFailed {
+  private void writePicture(RunResult result) throws CommandFailed {
     Path file = picture;
     if (file == null) {
       return;
@@ -228,78 +208,73 @@ public final class SimCommand implements Callable<Integer> {
     return report.exitCode();
   }
 
-  private int campaign(ScenarioPlan plan, int count) throws CommandFailed {
-    SeedRunner runner = new SeedRunner(limits.scope(seed, count, Shard.ALL, false));
-    Map<Long, ScenarioResult> results = new ConcurrentSkipListMap<>();
-    Supplier<ScenarioSummary> currentSummary =
-        () -> new ScenarioSummary(plan, List.copyOf(results.values()), runner.wallSeconds());
-    try (FinalReport finalReport =
-        new FinalReport(() -> currentSummary.get().interrupted().print(output))) {
-      runner.run(
-          runSeed -> {
-            ScenarioResult result = plan.run(runSeed);
-            if (FinalReport.isInterrupted()) {
-              return false;
-            }
-            results.put(runSeed, result);
-            if (!result.passed()) {
-              runner.onFailure(
-                  runSeed, String.join("\n", result.violations()), plan.replay(runSeed));
-            }
-            return true;
-          });
-      ScenarioSummary summary = currentSummary.get();
-      List<ScenarioResult> failed = summary.failed();
-      Shrunk<ScenarioPlan> shrunk =
-          shrinking.isEnabled() && !failed.isEmpty()
-              ? plan.shrink(failed.getFirst().seed(), limits.jobs(false))
-              : null;
-      SimReport report = limits.isGuided() ? searchReport(plan, summary) : summary.report();
+  private int campaign(TargetPlan plan) throws CommandFailed {
+    int count = runs != null ? runs : isCampaign() ? TIMED_RUNS_MAX : 1;
+    Campaign campaign = new Campaign(plan, limits.scope(seed, count, Shard.ALL, false), null);
+    Map<Long, RunResult> results = new ConcurrentSkipListMap<>();
+    campaign.onResult(run -> results.put(run.seed(), run));
+    Runnable onSignal =
+        () ->
+            report(campaign.interrupted(), results)
+                .withVerdict(false)
+                .with("incomplete", true)
+                .print(output);
+    try (FinalReport finalReport = new FinalReport(onSignal)) {
+      Summary summary = campaign.run(ScenarioTarget.NO_LIMIT, 0, false);
+      Shrunk shrunk = shrinking.isEnabled() ? summary.shrink(ScenarioTarget.NO_LIMIT, null) : null;
+      SimReport report = report(summary, results);
       finalReport.print(
           () -> {
-            shrinking.print(output, report, shrunk, "no run failed");
-            shrinking.write(shrunk, ScenarioPlan::test);
+            if (isCampaign()) {
+              shrinking.print(output, report, shrunk, "no run failed");
+            } else if (shrunk != null) {
+              printShrunk(shrunk, summary.wallSeconds());
+            } else {
+              shrinking.print(
+                  output,
+                  report,
+                  null,
+                  "seed " + seed + (report.passed() ? " passes" : " is not reproducible"));
+              writeChoices(plan);
+              writePicture(Objects.requireNonNull(results.get(seed)));
+            }
+            shrinking.write(shrunk, ScenarioTarget::test);
           });
       return report.exitCode();
     }
   }
 
-  /// With `--guided`, only a failing run fails the command, and the JSON describes that run.
-  private SimReport searchReport(ScenarioPlan plan, ScenarioSummary summary) {
-    List<ScenarioResult> failed = summary.failed();
-    SimReport report = summary.report(failed.isEmpty());
-    if (!failed.isEmpty()) {
-      report =
-          report.withAll(ScenarioReport.of(plan, failed.getFirst(), summary.wallSeconds()).json());
+  private SimReport report(Summary summary, Map<Long, RunResult> results) {
+    List<RunResult> all = List.copyOf(results.values());
+    if (isCampaign() || all.isEmpty()) {
+      return new ScenarioTotals(summary.plan(), all, summary.wallSeconds())
+          .report()
+          .append(summary.body(false));
     }
-    return limits.withSearch(report, seed, summary.results().size(), summary.wallSeconds());
+    RunResult run = all.getFirst();
+    return ScenarioReport.of(summary.plan(), run, summary.wallSeconds())
+        .append(summary.body(true))
+        .append(run.passed() ? "" : "  again with: " + summary.plan().replay(seed) + "\n")
+        .append(run.picture() == null ? "" : "  for a picture, add: --picture FILE.html\n");
   }
 
-  private int shrink(ScenarioPlan plan) throws CommandFailed {
-    long startNanos = System.nanoTime();
-    Shrunk<ScenarioPlan> shrunk = plan.shrink(seed, limits.jobs(false));
-    double seconds = (System.nanoTime() - startNanos) / 1e9;
-    if (shrunk == null) {
-      System.err.println("dcore: there is nothing to shrink: seed " + seed + " passes");
-      return runSingleSeed(plan);
-    }
-    if (output.json()) {
-      ScenarioReport.of(shrunk.plan(), shrunk.plan().run(seed), seconds)
-          .withAll(ResultJson.of(shrunk))
-          .print(output);
-    } else {
-      System.out.print(ShownText.lines(shrunk.text()));
-    }
-    shrinking.write(shrunk, ScenarioPlan::test);
-    if (picture != null) {
-      writePicture(shrunk.plan().run(seed));
-    }
-    return 1;
+  private void printShrunk(Shrunk shrunk, double wallSeconds) throws CommandFailed {
+    TargetPlan plan = shrunk.plan();
+    RunResult run = plan.target().run(plan.trial(seed), plan.preemption(), Target.Running::run);
+    ScenarioReport.of(plan, run, wallSeconds)
+        .withAll(ResultJson.of(shrunk))
+        .withText(shrunk.text())
+        .print(output);
+    writePicture(run);
   }
 
-  private static void write(Path file, RunChoices runChoices) throws CommandFailed {
+  private void writeChoices(TargetPlan plan) throws CommandFailed {
+    Path file = choices;
+    if (file == null) {
+      return;
+    }
     try (PrintWriter lines = new PrintWriter(Files.newBufferedWriter(file))) {
-      for (RunChoices.Drawn drawn : runChoices.drawn()) {
+      for (RunChoices.Drawn drawn : ScenarioTarget.of(plan).draws(plan.trial(seed))) {
         lines.printf("%s %d %d %d\n", drawn.label(), drawn.ordinal(), drawn.value(), drawn.quiet());
       }
       if (lines.checkError()) {

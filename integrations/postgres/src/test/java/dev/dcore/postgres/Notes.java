@@ -21,7 +21,7 @@ final class Notes implements Observer {
 
   @Override
   public void noted(TraceEvent event) {
-    if (event instanceof Caveat(String warning)) {
+    if (event instanceof Caveat(String warning, _, _)) {
       warnings.add(warning);
     } else if (event instanceof Unexplored(String gap)) {
       gaps.add(gap);

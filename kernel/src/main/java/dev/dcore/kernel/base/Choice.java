@@ -69,7 +69,7 @@ public final class Choice {
   }
 
   private long next() {
-    return Mix.at(key + quietTrack.salt(), ordinal++);
+    return Mix.at(key, ordinal++);
   }
 
   /// Reports a draw to the simulator's [ChoiceLog], which may replace its value.

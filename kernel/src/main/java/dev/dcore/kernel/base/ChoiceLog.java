@@ -39,12 +39,5 @@ public interface ChoiceLog {
     default Track ofQuiet() {
       return this;
     }
-
-    /// Returns a salt that is mixed into the next draw, or 0 to leave the draw unchanged. By
-    /// changing the salt partway through a run, the simulator can replay the start of the run and
-    /// then explore a different continuation.
-    default long salt() {
-      return 0;
-    }
   }
 }

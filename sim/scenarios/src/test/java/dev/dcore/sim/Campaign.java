@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.cluster.MembershipScenario;
+import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.ParallelSeeds;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,14 +20,14 @@ import java.util.function.LongFunction;
 /// All seeds must pass, but only the fixed seeds are counted, so that the totals do not vary from
 /// day to day. The totals are always checked, except when a single seed is replayed.
 public final class Campaign {
-  private final boolean replays = Long.getLong(ParallelSeeds.SEED_PROPERTY) != null;
+  private final boolean replays = Long.getLong(Seeds.SEED_PROPERTY) != null;
   private final Map<String, Integer> happened = new TreeMap<>();
   private int runs;
 
   /// Runs a scenario, which must report no violations.
   ///
   /// @param replay the replay command, to which the seed is appended
-  public Campaign scenario(int seeds, String replay, LongFunction<ScenarioResult> scenario) {
+  public Campaign scenario(int seeds, String replay, LongFunction<RunResult> scenario) {
     return run(seeds, replay, seed -> counts(scenario.apply(seed)));
   }
 
@@ -82,7 +83,7 @@ public final class Campaign {
     counts.forEach((what, times) -> happened.merge(what, times, Integer::sum));
   }
 
-  private static Map<String, Integer> counts(ScenarioResult result) {
+  private static Map<String, Integer> counts(RunResult result) {
     assertEquals(List.of(), result.violations());
     Map<String, Integer> counts = new TreeMap<>();
     for (String figure : List.of("faults", "buggify")) {

@@ -9,7 +9,7 @@ import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.sim.campaign.runner.RunResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,14 +5,15 @@ import dev.dcore.cli.sim.lessons.Lessons;
 import dev.dcore.cli.sim.lessons.Starter;
 import dev.dcore.cli.sim.source.CompiledSource;
 import dev.dcore.cli.sim.source.SourceFile;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.campaign.runner.RunLimit;
-import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.RunStopped;
 import dev.dcore.sim.campaign.runner.Target;
 import dev.dcore.sim.experiment.Experiment;
 import dev.dcore.sim.experiment.LoadResult;
 import dev.dcore.sim.experiment.Staleness;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -187,9 +188,10 @@ final class Contender {
                 ? LoadResult.takeStale(
                     experiment, variant.setup(), seed, this::begin, it -> staleness = it)
                 : LoadResult.take(experiment, variant.setup(), seed, this::begin);
-        return RunResult.of(seed, null);
+        return RunResult.of(seed, RunResult.Verdict.PASSED);
       } catch (RuntimeException | AssertionError | RunStopped | StackOverflowError e) {
-        return RunResult.of(seed, describeFailure(e));
+        return RunResult.of(
+            seed, RunResult.Verdict.failed(Ending.VIOLATION, describeFailure(e), "", e));
       }
     }
 

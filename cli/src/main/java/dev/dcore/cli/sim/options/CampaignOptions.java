@@ -3,8 +3,6 @@ package dev.dcore.cli.sim.options;
 import static dev.dcore.cli.sim.options.Usage.require;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.sim.reports.SimReport;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.seeds.SeedList;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.campaign.seeds.Shard;
@@ -16,7 +14,6 @@ import picocli.CommandLine.Option;
 /// A picocli mixin with the options that limit a *campaign*: a series of runs with different seeds.
 public final class CampaignOptions {
   private static final int JOBS_MAX = 1_024;
-  private static final Duration GUIDED_TIME = Duration.ofMinutes(1);
 
   @Option(
       names = "--for",
@@ -35,39 +32,13 @@ public final class CampaignOptions {
   @Option(names = "--fail-fast", description = "Stops starting new runs after the first failure.")
   private boolean failFast;
 
-  @Option(
-      names = "--guided",
-      description = "The same as --fail-fast, and runs for 1m unless --runs or --for is given.")
-  private boolean guided;
-
-  /// @param hasRuns whether `--runs` was given
-  public void check(boolean hasRuns) throws CommandFailed {
+  public void check() throws CommandFailed {
     require(jobs == null || (jobs >= 1 && jobs <= JOBS_MAX), "--jobs takes 1 to " + JOBS_MAX);
-    if (guided && time == null && !hasRuns) {
-      time = GUIDED_TIME;
-    }
-  }
-
-  public boolean isGuided() {
-    return guided;
-  }
-
-  /// Adds the JSON field that scripts expect with `--guided`. No run is a fork, and no states are
-  /// counted.
-  public SimReport withSearch(SimReport report, long firstSeed, long runs, double wallSeconds) {
-    JsonObject search =
-        new JsonObject()
-            .with("firstSeed", firstSeed)
-            .with("runs", runs)
-            .with("forked", 0)
-            .with("states", 0)
-            .with("wallSeconds", SimReport.rounded(wallSeconds));
-    return guided ? report.with("guided", search) : report;
   }
 
   /// Returns whether the user passed any of these options.
   public boolean isSet() {
-    return time != null || jobs != null || failFast || guided;
+    return time != null || jobs != null || failFast;
   }
 
   public @Nullable Duration time() {
@@ -87,6 +58,6 @@ public final class CampaignOptions {
 
   public SeedRunner.Scope scope(long firstSeed, long seeds, Shard shard, boolean isProgram) {
     return new SeedRunner.Scope(
-        SeedList.of(firstSeed, seeds, shard), shard, time, jobs(isProgram), failFast || guided);
+        SeedList.of(firstSeed, seeds, shard), shard, time, jobs(isProgram), failFast);
   }
 }

@@ -7,7 +7,6 @@ import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.campaign.runner.Plan;
 import dev.dcore.sim.campaign.runner.Shrunk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +69,7 @@ public final class ShrinkOptions {
   ///
   /// @param reasonIfNotShrunk the explanation to print if `shrunk` is null
   public void print(
-      Output output, SimReport report, @Nullable Shrunk<?> shrunk, String reasonIfNotShrunk) {
+      Output output, SimReport report, @Nullable Shrunk shrunk, String reasonIfNotShrunk) {
     if (shrunk == null) {
       report.print(output);
       if (shrink) {
@@ -82,8 +81,7 @@ public final class ShrinkOptions {
   }
 
   /// Writes the JUnit test if it is requested, and there is a shrunk run.
-  public <P extends Plan<P>> void write(
-      @Nullable Shrunk<P> shrunk, ReplayTest.Generator<P> generator) throws CommandFailed {
+  public void write(@Nullable Shrunk shrunk, ReplayTest.Generator generator) throws CommandFailed {
     if (junit != null && shrunk != null) {
       try {
         String source = generator.test(shrunk).source(name(junit));

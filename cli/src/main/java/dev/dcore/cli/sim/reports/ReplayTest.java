@@ -1,9 +1,7 @@
 package dev.dcore.cli.sim.reports;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.sim.campaign.runner.Plan;
 import dev.dcore.sim.campaign.runner.Shrunk;
-import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.shrink.Attempt;
 import java.util.stream.Collectors;
 
@@ -14,15 +12,15 @@ import java.util.stream.Collectors;
 /// @param inPackage the package of the test; empty for the unnamed package
 /// @param body the statements that perform one run. They use the variables `seed` and `choices`,
 ///   and throw if it fails
-public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
-  /// Generates the tests for one kind of plan.
-  public interface Generator<P extends Plan<P>> {
+public record ReplayTest(String inPackage, Shrunk shrunk, String body) {
+  /// Generates the tests for one kind of target.
+  public interface Generator {
     /// @throws CommandFailed if the simulated code is not accessible from a test
-    ReplayTest test(Shrunk<P> shrunk) throws CommandFailed;
+    ReplayTest test(Shrunk shrunk) throws CommandFailed;
   }
 
   public String source(String name) {
-    Forks forks = shrunk.plan().draws().forks();
+
     return """
     %s%simport dev.dcore.sim.runtime.ParallelSeeds;
     import dev.dcore.sim.runtime.RunChoices;
@@ -47,7 +45,7 @@ public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
 
       @Test
       void thisRunPasses() {
-        RunChoices saved = RunChoices.only(SURPRISES)%s;
+        RunChoices saved = RunChoices.only(SURPRISES);
         run(SEED, saved);
         if (saved.warnIfStale()) {
           System.err.println("dcore: searching for the failure again");
@@ -76,9 +74,6 @@ public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
             shrunk.smallest().surprises().stream()
                 .map(each -> "\n          \"" + each + '"')
                 .collect(Collectors.joining(",")),
-            forks.isEmpty()
-                ? ""
-                : "\n        .forked(" + Forks.class.getName() + ".parse(\"" + forks + "\"))",
             body);
   }
 

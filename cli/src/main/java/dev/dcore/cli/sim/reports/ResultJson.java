@@ -4,10 +4,10 @@ import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.runner.Findings;
 import dev.dcore.sim.campaign.runner.Gaps;
 import dev.dcore.sim.campaign.runner.Restarts;
-import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.Shrunk;
 import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.campaign.runner.Totals;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.shrink.Attempt;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ public final class ResultJson {
         .with("failed", findings.failures().stream().map(ResultJson::failure).toList());
   }
 
-  public static JsonObject of(Shrunk<?> shrunk) {
+  public static JsonObject of(Shrunk shrunk) {
     List<Map<String, Object>> events = new ArrayList<>();
     for (Attempt.Happened each : shrunk.smallest().story()) {
       Map<String, Object> event = new LinkedHashMap<>();

@@ -48,7 +48,7 @@ final class FileReplay {
     return String.join(" ", words);
   }
 
-  static ReplayTest test(SourceFile file, Shrunk<TargetPlan> shrunk) throws CommandFailed {
+  static ReplayTest test(SourceFile file, Shrunk shrunk) throws CommandFailed {
     TargetPlan plan = shrunk.plan();
     String trial =
         "new dev.dcore.sim.service.Trial(\n            "

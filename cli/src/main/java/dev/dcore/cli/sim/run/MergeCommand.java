@@ -7,7 +7,7 @@ import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.sim.campaign.runner.Findings;
 import dev.dcore.sim.campaign.runner.FindingsText;
-import dev.dcore.sim.campaign.runner.RunResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,13 +19,11 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.runner.Campaign;
 import dev.dcore.sim.campaign.runner.Dialect;
-import dev.dcore.sim.campaign.runner.Findings;
 import dev.dcore.sim.campaign.runner.ReportFormat;
 import dev.dcore.sim.campaign.runner.Shrunk;
 import dev.dcore.sim.campaign.runner.Summary;
 import dev.dcore.sim.campaign.runner.Target;
 import dev.dcore.sim.campaign.runner.TargetPlan;
-import dev.dcore.sim.campaign.runner.Totals;
 import dev.dcore.sim.campaign.seeds.FinalReport;
 import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedList;
@@ -43,7 +41,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -153,7 +150,6 @@ public final class RunCommand implements Callable<Integer> {
 
   @Mixin private CampaignOptions limits = new CampaignOptions();
 
-  /// The options that restrict or reseed a run's random choices, such as `--only`.
   @Mixin private Surprises drawOptions = new Surprises();
 
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
@@ -199,7 +195,7 @@ public final class RunCommand implements Callable<Integer> {
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ReportFile.requireDirectory(report);
     shrinking.check(drawOptions.only());
-    limits.check(runs != null);
+    limits.check();
     Shard _ = shard();
     require(!watch || !shrinking.writesTest(), "use --watch or --junit, not both");
     String[] fileAndTest = file.toString().split("(?<=\\.java)#", 2);
@@ -339,7 +335,7 @@ public final class RunCommand implements Callable<Integer> {
       if (!shrinking.isEnabled()) {
         finalReport.onComplete(() -> reports.add(conclude.apply(found)));
       }
-      Shrunk<TargetPlan> shrunk = shrink(found);
+      Shrunk shrunk = shrink(found);
       Summary summary =
           shrinking.isEnabled()
               ? found.with(shrunk, runTimeout())
@@ -359,35 +355,17 @@ public final class RunCommand implements Callable<Integer> {
 
   private SimReport result(Summary summary) {
     JsonObject json =
-        ResultJson.of(described(summary.findings()), summary.wallSeconds())
-            .with("events", summary.events());
+        ResultJson.of(summary.findings(), summary.wallSeconds()).with("events", summary.events());
     if (!summary.cause().isEmpty()) {
       json.put("cause", summary.cause());
     }
     if (!summary.passed() && !summary.state().isEmpty()) {
       json.put("state", summary.state());
     }
-    Totals totals = summary.findings().totals();
-    return limits.withSearch(
-        new SimReport(summary.passed(), json, summary.text(report != null)),
-        totals.firstSeed(),
-        totals.runs(),
-        summary.wallSeconds());
+    return new SimReport(summary.passed(), json, summary.text(report != null));
   }
 
-  /// With `--guided`, the JSON describes the failing run alone.
-  private Findings described(Findings all) {
-    if (!limits.isGuided() || all.failures().isEmpty()) {
-      return all;
-    }
-    Findings failing = new Findings(all.subject());
-    Findings.Example find = all.failures().getFirst().first();
-    failing.add(find.run());
-    failing.add(new Findings.Failure(find, find, new TreeSet<>(List.of(find.run().seed()))));
-    return failing;
-  }
-
-  private @Nullable Shrunk<TargetPlan> shrink(Summary summary) {
+  private @Nullable Shrunk shrink(Summary summary) {
     return shrinking.isEnabled() ? summary.shrink(runTimeout(), null) : null;
   }
 

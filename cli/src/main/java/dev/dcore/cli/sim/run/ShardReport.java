@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dcore.cli.sim.reports.EvidenceJson;
 import dev.dcore.cli.sim.source.CompiledSource;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.campaign.runner.Dialect;
 import dev.dcore.sim.campaign.runner.Findings;
 import dev.dcore.sim.campaign.runner.Restarts;
-import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.Summary;
 import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.campaign.runner.Totals;
@@ -16,8 +16,10 @@ import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.campaign.seeds.Shard;
 import dev.dcore.sim.chaos.FaultKind;
-import dev.dcore.sim.monitoring.evidence.Evidence;
+import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.monitoring.events.RunNotes;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /// The result of one shard of a *campaign*, which simulates a source file with many seeds. Each
@@ -42,7 +45,10 @@ import java.util.zip.CRC32;
 /// faultsNamed   whether the user chose the kinds of faults with --faults
 /// preemption    where threads could be preempted
 /// reached       for each `sometimes` property, whether it held in any run
-/// warnings      the warnings of individual runs
+/// warnings      the warnings that hold for the whole shard
+/// caveats       the other warnings, with their kind, number of runs and first seed
+/// exemptions    what the runs did not explore because they met exempt classes
+/// checked       the packages in which they looked for data races
 /// shortest      the shortest run for each failure in the top-level field "failed"
 /// ```
 ///
@@ -87,9 +93,25 @@ record ShardReport(
         .with("faultsNamed", findings.subject().faultsNamed())
         .with("preemption", findings.subject().preemption().name())
         .with("reached", findings.evidence().reached())
-        .with("warnings", findings.runWarnings())
+        .with("warnings", warnings(true).map(it -> it.caveat().name()).toList())
+        .with("caveats", warnings(false).map(ShardReport::caveat).toList())
+        .with("checked", findings.checkedPackages())
         .with("exemptions", findings.exemptions())
         .with("shortest", shortest(findings));
+  }
+
+  private Stream<Findings.RunWarning> warnings(boolean plain) {
+    return findings.runWarnings().stream()
+        .filter(it -> plain == (it.caveat().kind() == Caveat.Kind.GAP));
+  }
+
+  private static JsonObject caveat(Findings.RunWarning warning) {
+    return new JsonObject()
+        .with("text", warning.caveat().name())
+        .with("kind", warning.caveat().kind().name())
+        .with("unless", warning.caveat().unless())
+        .with("runs", warning.runs())
+        .with("seed", warning.firstSeed());
   }
 
   /// Describes, for each distinct failure, the run that hit it earliest in virtual time.
@@ -169,8 +191,7 @@ record ShardReport(
       findings.markIncomplete();
     }
     shard.texts("warnings").forEach(findings::addWarning);
-    shard.textsOrNone("exemptions").forEach(findings::addExemption);
-    findings.addEvents(readFaults(json.object("faults")), EvidenceJson.read(json));
+    readNotes(json, shard, findings);
     for (JsonObject each : json.list("restarts")) {
       findings.add(new Restarts(each.exact("why"), each.number("times"), readSeeds(each)));
     }
@@ -190,6 +211,29 @@ record ShardReport(
     return findings;
   }
 
+  private static void readNotes(JsonObject json, JsonObject shard, Findings findings)
+      throws IOException {
+    findings.add(
+        new RunNotes(
+            false,
+            false,
+            readFaults(json.object("faults")),
+            EvidenceJson.read(json),
+            List.of(),
+            shard.textsOrNone("exemptions"),
+            shard.textsOrNone("checked"),
+            List.of()));
+    for (JsonObject each :
+        shard.containsKey("caveats") ? shard.list("caveats") : List.<JsonObject>of()) {
+      Caveat caveat =
+          new Caveat(
+              each.exact("text"),
+              Caveat.Kind.valueOf(each.text("kind")),
+              each.textOrNull("unless"));
+      findings.add(new Findings.RunWarning(caveat, each.number("runs"), each.number("seed")));
+    }
+  }
+
   private static Map<FaultKind, Integer> readFaults(JsonObject json) throws IOException {
     Map<FaultKind, Integer> faults = new TreeMap<>();
     for (FaultKind kind : FaultKind.values()) {
@@ -206,18 +250,13 @@ record ShardReport(
     return new Findings.Example(
         new RunResult(
             seed,
-            json.exact("why"),
-            details,
-            false,
+            RunResult.Verdict.failed(Ending.VIOLATION, json.exact("why"), details, null),
             "",
             nanos,
-            false,
-            Map.of(),
-            List.of(),
-            List.of(),
-            List.of(),
+            0,
             json.textsOrNone("events"),
-            new Evidence()),
+            RunNotes.none(),
+            Map.of()),
         json.exact("replay"));
   }
 

@@ -3,7 +3,8 @@ package dev.dcore.cli.sim.scenarios;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.campaign.runner.TargetPlan;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,20 +63,19 @@ public final class ScenarioReport {
   }
 
   /// Reports a single run of a built-in scenario.
-  public static SimReport of(ScenarioPlan plan, ScenarioResult result, double wallSeconds) {
+  public static SimReport of(TargetPlan plan, RunResult result, double wallSeconds) {
     Totals totals =
         new Totals(
-            result.scenario(),
+            plan.target().name(),
             result.seed(),
             null,
-            result.nodes(),
+            plan.nodes(),
             result.traceHash(),
-            result.virtualSeconds(),
+            result.seconds(),
             wallSeconds,
             result.events());
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of("virtual time", String.format(Locale.ROOT, "%.1f s", result.virtualSeconds())));
+    rows.add(List.of("virtual time", String.format(Locale.ROOT, "%.1f s", result.seconds())));
     rows.add(List.of("took", totals.wallTime()));
     rows.add(List.of("events", String.format(Locale.ROOT, "%,d", result.events())));
     rows.add(List.of("trace", Output.orDash(result.traceHash())));
@@ -95,34 +95,11 @@ public final class ScenarioReport {
     String head =
         String.format("%s: %s\n", plan.title(result.seed()), SimReport.verdict(result.passed()));
     return totals
-        .report(result.passed(), head + body + failure(plan, result))
+        .report(result.passed(), head + body)
         .withAll(result.figures())
         .with("peakMib", peakMib())
         .with("violations", result.violations())
         .with("replay", plan.replay(result.seed()));
-  }
-
-  /// Describes a run's failure, including the command that replays it. Returns an empty string if
-  /// the run passed.
-  public static String failure(ScenarioPlan plan, ScenarioResult result) {
-    if (result.passed()) {
-      return "";
-    }
-    String pictureHint =
-        result.picture() == null ? "" : "  for a picture, add: --picture FILE.html\n";
-    return failure(plan, result.seed(), result.violations()) + pictureHint;
-  }
-
-  public static String failure(ScenarioPlan plan, long seed, List<String> violations) {
-    return "seed "
-        + seed
-        + " fails:\n"
-        + String.join("\n", violations).indent(4)
-        + replay(plan.replay(seed));
-  }
-
-  static String replay(String command) {
-    return "  again with: " + command + "\n";
   }
 
   static String untested(List<String> neverFired) {

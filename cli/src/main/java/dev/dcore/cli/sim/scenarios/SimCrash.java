@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Implements `dcore sim crash`, which tests crash recovery for three components: the write-ahead
@@ -43,8 +45,13 @@ public record SimCrash(long seed, int runs, boolean matrix) {
   ///
   /// @param matrixResults the results of the matrix; empty if it was skipped
   /// @param randomResults the results of the random runs
+  /// @param seeds the seed of each failure of a random run
   private record Outcome(
-      SimCrash plan, CrashReport matrixResults, CrashReport randomResults, double wallSeconds) {
+      SimCrash plan,
+      CrashReport matrixResults,
+      CrashReport randomResults,
+      Map<CrashReport.Failure, Long> seeds,
+      double wallSeconds) {
     boolean passed() {
       return matrixResults.failed() == 0 && randomResults.failed() == 0 && neverFired().isEmpty();
     }
@@ -103,10 +110,8 @@ public record SimCrash(long seed, int runs, boolean matrix) {
           .with("replay", replay);
     }
 
-    /// Returns the command that replays a failed random run. The seed is parsed from
-    /// `failure.when()`, which has the form "seed N".
     private String replay(CrashReport.Failure failure) {
-      return plan.replay(Long.parseLong(failure.when().replace("seed ", "")), false);
+      return plan.replay(Objects.requireNonNull(seeds.get(failure)), false);
     }
 
     String text() {
@@ -130,7 +135,7 @@ public record SimCrash(long seed, int runs, boolean matrix) {
       }
       for (JsonObject failure : failures()) {
         text.append(failure.get("when")).append(": ").append(failure.get("violation"));
-        text.append('\n').append(ScenarioReport.replay(String.valueOf(failure.get("replay"))));
+        text.append("\n  again with: ").append(failure.get("replay")).append('\n');
       }
       return text.toString();
     }
@@ -170,6 +175,7 @@ public record SimCrash(long seed, int runs, boolean matrix) {
               (done, total) -> progress.showCompleted(done, total, "sectors of a replica")));
     }
     CrashReport randomResults = new CrashReport();
+    Map<CrashReport.Failure, Long> seeds = new ConcurrentHashMap<>();
     AtomicInteger finishedRuns = new AtomicInteger();
     ParallelSeeds.run(
             ParallelSeeds.range(seed, runs),
@@ -177,11 +183,13 @@ public record SimCrash(long seed, int runs, boolean matrix) {
               CrashReport report = LogCrashScenario.run(each);
               report.add(StoreCrashScenario.run(each));
               report.add(StoreCrashScenario.runReplica(each));
+              report.failures().forEach(failure -> seeds.put(failure, each));
               progress.showCompleted(finishedRuns.incrementAndGet(), runs, "runs");
               return report;
             })
         .forEach(randomResults::add);
-    return new Outcome(this, matrixResults, randomResults, (System.nanoTime() - startNanos) / 1e9)
+    return new Outcome(
+            this, matrixResults, randomResults, seeds, (System.nanoTime() - startNanos) / 1e9)
         .report();
   }
 

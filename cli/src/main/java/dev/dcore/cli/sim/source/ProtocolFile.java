@@ -3,7 +3,7 @@ package dev.dcore.cli.sim.source;
 import dev.dcore.cli.applications.Protocols;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.campaign.runner.RunResult;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.campaign.runner.RunStopped;
 import dev.dcore.sim.campaign.runner.Target;
 import dev.dcore.sim.campaign.runner.TargetPlan;
@@ -13,12 +13,13 @@ import dev.dcore.sim.check.Effort;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.SearchProgress;
 import dev.dcore.sim.loading.Delegating;
-import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.ModelCheck;
 import dev.dcore.sim.service.RunFailed;
 import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.service.TrialScope;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -236,38 +237,23 @@ public record ProtocolFile(CompiledSource source, Method simulate, Map<String, S
   }
 
   private RunResult run(Trial trial) {
-    String failure = null;
+    RunResult run = new TrialScope(trial).run(_ -> invoke(trial.with(parameters)), this::judge);
+    return run.ending() == Ending.PASSED && trial.cluster() == null
+        ? run.failed(Ending.VIOLATION, "simulate starts no cluster: it needs trial.start(…)", "")
+        : run;
+  }
+
+  private void invoke(Trial trial) throws Throwable {
     try {
-      simulate.invoke(null, trial.with(parameters));
+      simulate.invoke(null, trial);
     } catch (InvocationTargetException e) {
-      failure = describeFailure(Objects.requireNonNullElse(e.getCause(), e));
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
+      throw Objects.requireNonNullElse(e.getCause(), e);
     }
-    SimulatedCluster cluster = trial.cluster();
-    if (cluster == null) {
-      String noClusterMessage = "simulate starts no cluster: it needs trial.start(…)";
-      return RunResult.of(trial.seed(), failure == null ? noClusterMessage : failure);
-    }
-    if (failure == null) {
-      trial.choices().warnIfStale();
-    }
-    Evidence evidence = new Evidence();
-    cluster.reached().forEach(evidence::sometimes);
-    return new RunResult(
-        trial.seed(),
-        failure,
-        "",
-        false,
-        cluster.simulation().traceHash(),
-        cluster.nowNanos(),
-        true,
-        cluster.faults(),
-        List.of(),
-        List.of(),
-        List.of(),
-        cluster.lately(),
-        evidence);
+  }
+
+  private RunResult.Verdict judge(Throwable thrown) {
+    Throwable cause = thrown instanceof RunFailed ? thrown.getCause() : thrown;
+    return RunResult.Verdict.violation(describeFailure(thrown), cause);
   }
 
   private String describeFailure(Throwable thrown) {

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.campaign.runner.Dialect;
 import dev.dcore.sim.campaign.runner.Draws;
 import dev.dcore.sim.campaign.runner.RunLimit;
-import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class LoopGuardTest {
 
       assertTrue(run.timedOut());
       assertEquals(
-          "Spin.java:2: the run is stuck: no virtual time has passed for 100ms", run.why());
+          "Spin.java:2: the run is stuck: no virtual time has passed for 100ms", run.failure());
     }
   }
 }

@@ -8,7 +8,6 @@ import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.FaultLedger;
-import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.transport.LinkProfile;
@@ -135,14 +134,6 @@ public final class FaultSchedule {
         at += plan.slotNanos()) {
       Choices choices = draws.of("fault-" + (first + slot++));
       simulation.queue().at(at, () -> runSlot(choices));
-    }
-    // A saved run has an extra slot at each of its forks.
-    long endNanos = Math.min(plan.endNanos(), plan.beginNanos() + slot * plan.slotNanos());
-    for (long at : simulation.log().forks().nanos()) {
-      if (at >= plan.beginNanos() && at < endNanos) {
-        Choices choices = draws.of("fork-" + at / Forks.STEP_NANOS);
-        simulation.queue().at(at, () -> runSlot(choices));
-      }
     }
     simulation.queue().at(plan.endNanos(), this::heal);
   }

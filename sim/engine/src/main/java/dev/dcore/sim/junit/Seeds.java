@@ -2,7 +2,7 @@ package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.sim.runtime.ParallelSeeds;
+import dev.dcore.sim.campaign.seeds.SeedProperties;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -13,8 +13,9 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Marks a property test that must pass for each of many seeds. The seeds run on all cores. A
-/// failure lists every failing seed with the command that replays it. A failed assumption skips its
-/// seed. If all seeds are skipped, so is the test.
+/// failure names the failing seeds, and the command that replays one. If it has used a
+/// `SimulatedCluster` or `Simulated.run`, the method is called again to shrink the run and to draw
+/// its report. A failed assumption skips its seed. If all seeds are skipped, so is the test.
 ///
 /// ```java
 /// final class CounterTest {
@@ -40,14 +41,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// To save time, simulated processes reuse the classes that were loaded for earlier seeds. A few
 /// seeds are then run again with freshly loaded classes, to check that reuse does not change the
 /// run. If the test class has a lifecycle method, such as `@BeforeEach` or `@AfterAll`, classes are
-/// not reused and each seed runs exactly once. `-Ddcore.seeds.reuse=true` or `false` overrides
-/// this.
+/// not reused and a seed that passes runs exactly once. `-Ddcore.seeds.reuse=true` or `false`
+/// overrides this.
 ///
 /// `-Ddcore.seed=N` runs only seed N, and `-Ddcore.seeds.times=N` runs N times as many seeds.
 /// `-Ddcore.seeds.fresh=TEXT` replaces half of the seeds with seeds derived from the text. If you
 /// pass the build number, each build tries new seeds. `-Ddcore.seeds.shard=3/20` runs every
 /// twentieth seed, so that twenty machines can share the work. All tests of this kind have the
-/// JUnit tags `dcore-seeds` and `soak`.
+/// JUnit tag `dcore-seeds`.
 // The "exports" warning is suppressed because JUnit need not be a transitive dependency. Any module
 // that uses @Seeds already requires it.
 @Api
@@ -57,14 +58,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @TestTemplate
 @Tag("dcore-seeds")
-@Tag("soak")
 @ExtendWith(SeedsExtension.class)
 public @interface Seeds {
   /// The system property that selects a single seed to run.
-  String SEED_PROPERTY = ParallelSeeds.SEED_PROPERTY;
+  String SEED_PROPERTY = SeedProperties.SEED;
 
   /// The system property that multiplies the number of seeds.
-  String TIMES_PROPERTY = ParallelSeeds.TIMES_PROPERTY;
+  String TIMES_PROPERTY = SeedProperties.TIMES;
 
   /// The number of seeds to run.
   int value();

@@ -2,19 +2,12 @@ package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.base.Openings;
-import dev.dcore.sim.base.Warnings;
-import dev.dcore.sim.campaign.runner.ReplayCommand;
-import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.threads.Carrier;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +23,7 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 
 /// Runs a [Seeds] method as a single test. JUnit sees one invocation, within which this extension
-/// calls the method for each seed.
+/// runs the method's campaign.
 // JUnit is not a transitive dependency: any module that uses @Seeds already requires it.
 @Internal
 @SuppressWarnings("exports")
@@ -55,10 +48,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       World.current().keepTestClockExact();
       return Stream.of(new CurrentSeed());
     }
-    SeedProperties properties = SeedProperties.ofSystem();
-    properties.checkNames(Warnings::printOnce);
-    properties.checkOrigin();
-    List<Long> seeds = properties.seedsForBudget(settings.first(), settings.value());
+    List<Long> seeds = SeedProperties.ofSystem().checkedSeeds(settings.first(), settings.value());
     return Stream.of(new AllSeeds(seeds, settings.replay()));
   }
 
@@ -133,29 +123,11 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       Method testMethod = method.getExecutable();
       Openings.access(testMethod);
       Object test = context.getRequiredTestInstance();
-      LongFunction<String> command =
-          seed ->
-              replay.isEmpty()
-                  ? command(test.getClass(), testMethod)
-                      + seed
-                      + " -D"
-                      + SeedProperties.ORIGIN
-                      + "="
-                      + Origin.ofThisJvm()
-                  : replay + " " + seed;
-      List<Object> instances = context.getRequiredTestInstances().getAllInstances();
-      GuardedProperty property =
-          new GuardedProperty(instances, seed -> run(testMethod, test, seed));
-      PrintStream log =
-          SeedProperties.ofSystem().isQuiet()
-              ? new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)
-              : System.err;
-      new SeedsReview(
-              test.getClass().getSimpleName() + "." + testMethod.getName(),
-              instances,
-              log,
-              SeedProperties.ofSystem().isReplay())
-          .check(seeds, command, property);
+      new SeedsCampaign(
+              context.getRequiredTestInstances().getAllInstances(),
+              testMethod.getName(),
+              System.getProperties())
+          .run(seeds, seed -> run(testMethod, test, seed), replay);
     }
 
     private static void run(Method testMethod, Object test, long seed) throws Throwable {
@@ -164,14 +136,6 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       } catch (InvocationTargetException e) {
         throw e.getCause();
       }
-    }
-
-    /// Returns the command that replays this test. The caller appends the seed.
-    private static String command(Class<?> test, Method testMethod) {
-      return new ReplayCommand(System.getProperties()).of(test.getName(), testMethod.getName())
-          + " -D"
-          + Seeds.SEED_PROPERTY
-          + "=";
     }
 
     private static Object argument(Class<?> type, long seed) {

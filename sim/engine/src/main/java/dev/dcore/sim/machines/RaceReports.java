@@ -1,6 +1,8 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.Ending;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
@@ -96,9 +98,9 @@ public final class RaceReports {
     if (world.carrier().really(() -> fails.test(race))) {
       List<String> sites = List.of(race.earlier().site(), race.later().site());
       boolean _ = world.carrier().really(() -> RACY_SITES.addAll(sites));
-      world.carrier().fail(race.title() + "; see " + race.lines(), details);
+      world.carrier().fail(Ending.RACE, race.title() + "; see " + race.lines(), details);
     } else if (warned.add(race.title())) {
-      world.warnInLines(race.title() + "\n" + details);
+      world.warn(new Caveat(race.title() + "\n" + details, Caveat.Kind.RACE));
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
@@ -257,13 +258,12 @@ public final class World {
 
   /// Records a warning about something that could hide a bug from this run.
   public void warn(String warning) {
-    warnInLines(ShownText.of(warning));
+    warn(new Caveat(ShownText.of(warning), Caveat.Kind.GAP));
   }
 
-  /// Like [#warn], but keeps the line breaks. The lines after the first give an example.
-  public void warnInLines(String warning) {
-    if (warnings.add(warning)) {
-      simulation.observer().noted(new Caveat(warning));
+  public void warn(Caveat warning) {
+    if (warnings.add(warning.name())) {
+      simulation.observer().noted(warning);
     }
   }
 
@@ -444,7 +444,8 @@ public final class World {
             .map(line -> line + " spins forever: no thread is left that could end its loop")
             .orElse(Stacks.line(mainThread.stack()) + description);
     stuck = true;
-    carrier.fail(why, Stacks.withHolders(waiting));
+    boolean hangs = queue.isEmpty() && carrier.spinners.firstLine().isEmpty();
+    carrier.fail(hangs ? Ending.HANG : Ending.VIOLATION, why, Stacks.withHolders(waiting));
   }
 
   Carrier carrier() {

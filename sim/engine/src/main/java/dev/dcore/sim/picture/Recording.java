@@ -115,7 +115,7 @@ public final class Recording implements Observer, NetworkTap {
     // Add the downtime of nodes that are still down. A program closes all its nodes when it ends,
     // which is not an outage, so skip the nodes that were closed at this very instant.
     openDowntimes.values().stream()
-        .filter(each -> each.fromNanos() < now() || !each.text().equals(STOPPED))
+        .filter(each -> each.fromNanos() < now() || each.fromNanos() == 0)
         .forEach(each -> moments.add(each.until(now())));
     Map<Integer, List<Moment>> downtimes = new TreeMap<>();
     moments.stream()

@@ -1,5 +1,7 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.seeds.Assumption;
 import dev.dcore.sim.chaos.FaultChoice;
@@ -14,27 +16,38 @@ import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.SharedProbes;
-import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.monitoring.events.RunEnded;
+import dev.dcore.sim.monitoring.events.RunNotes;
 import dev.dcore.sim.monitoring.events.Unexplored;
+import dev.dcore.sim.monitoring.evidence.Evidence;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
+import dev.dcore.sim.service.RunFailed;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.service.TrialScope;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Executes one simulated run of a program for [Simulated], and builds its outcome and failure
-/// report.
-final class ProgramRun {
+/// Executes one simulated run of a program for [Simulated], and builds its result.
+final class ProgramRun implements Observer {
 
   private static final String CAUGHT_ASSERTION_HINT =
       "An AssertionError fails the run even if it is caught. To allow that, call Simulated.allowCaughtAssertions().";
@@ -47,12 +60,17 @@ final class ProgramRun {
   private final Carrier carrier =
       new Carrier(this::simulate, () -> Installation.require(World.HOOKS));
 
-  private volatile RunListener listener = RunListener.NONE;
-  private volatile Consumer<Map<FaultKind, Integer>> onEnded = _ -> {};
+  /// An abandoned run may still add to this while its result is built.
+  private final Queue<TraceEvent> noted = new ConcurrentLinkedQueue<>();
+
+  /// Where code that is not preempted has first created a thread.
+  private volatile StackWalker.@Nullable StackFrame threadCreator;
+
   private volatile @Nullable World startedWorld;
   private volatile @Nullable String failureDetails;
-  private volatile List<String> warnings = List.of();
-  private volatile Simulated.@Nullable Outcome outcome;
+  private volatile Evidence evidence = new Evidence();
+  private volatile List<String> checkedPackages = List.of();
+  private volatile @Nullable RunResult result;
 
   ProgramRun(Trial trial, Simulated.Program main) {
     this(trial, main, _ -> World.Diary.NONE);
@@ -65,33 +83,97 @@ final class ProgramRun {
     this.recorderFactory = recorderFactory;
   }
 
-  /// Like [#run()], but tells the calling test's listener, if there is one.
-  ProgramRun runForTest() {
-    listener = RunListener.CURRENT.orElse(RunListener.NONE);
-    carrier.onNewThread = listener::onNewThread;
-    run();
-    if (startedWorld != null && !carrier.isAbandoned() && !outcome().skipped()) {
-      onEnded.accept(outcome().faults());
-      if (carrier.failure() != null && thrown() == null && failureDetails == null) {
-        listener.onRefused();
-      }
-    }
-    return this;
+  /// Runs a program for a test, and throws if it fails or is skipped.
+  void runForTest() {
+    carrier.onNewThread = this::onNewThread;
+    requirePassed(Reuse.onlyIfGuarded(this::run));
   }
 
-  ProgramRun run() {
+  /// Hands the result to the campaign, or else prints its warnings. Throws unless it has passed.
+  void requirePassed(RunResult run) {
+    TrialScope.of(trial)
+        .ifPresentOrElse(
+            scope -> scope.onEnded(run.with(run.seed(), run.verdict(), notesForTest(run))),
+            () -> run.warnings().forEach(Warnings::printOnce));
+    if (run.skipped() && thrown() instanceof RuntimeException assumption) {
+      throw assumption;
+    } else if (!run.passed()) {
+      String report = Story.report(trial.seed(), run.nanos(), run.failure(), run.recentEvents());
+      throw new RunFailed(withFailureDetails(report), run.failure(), thrown());
+    }
+  }
+
+  private void onNewThread(StackWalker.StackFrame creator) {
+    if (threadCreator == null
+        && Stacks.isUsers(creator.getClassName())
+        && !OwnLoader.covers(creator.getDeclaringClass().getClassLoader())) {
+      threadCreator = creator;
+    }
+  }
+
+  /// Adds the warnings for a program that shares its classes with the test.
+  private RunNotes notesForTest(RunResult run) {
+    if (threadCreator != null) {
+      String line = Stacks.lineOf(threadCreator.toStackTraceElement());
+      advise(line + " starts a thread that cannot be preempted, so its races are not found");
+    }
+    if (run.ending() == Ending.VIOLATION && thrown() == null && failureDetails == null) {
+      advise(
+          "the test shares its libraries with other seeds and tests, which may be why a call was refused");
+    }
+    return notes(run.faults());
+  }
+
+  private void advise(String problem) {
+    noted(Caveat.ofTestForm(problem));
+  }
+
+  RunResult run() {
     SharedProbes.install(World.HOOKS);
     LoaderPool.runToEnd(carrier);
-    Reuse.onRunEnded(outcome().traceHash());
-    return this;
+    RunResult run = Objects.requireNonNullElseGet(result, this::abandoned);
+    Reuse.onRunEnded(run.traceHash());
+    return run;
+  }
+
+  @Override
+  public void traced(SimProcess process, TraceEvent event) {
+    noted(event);
+  }
+
+  @Override
+  public void noted(TraceEvent event) {
+    if (event instanceof Caveat
+        || event instanceof Unexplored
+        || event instanceof ApplicationFailure) {
+      noted.add(event);
+    }
+  }
+
+  private <E extends TraceEvent> Stream<E> all(Class<E> type) {
+    return noted.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  private RunNotes notes(Map<FaultKind, Integer> faults) {
+    World world = startedWorld;
+
+    return new RunNotes(
+        true,
+        world != null && !world.simulation().processes().isEmpty(),
+        faults,
+        evidence,
+        all(Caveat.class).toList(),
+        all(Unexplored.class).map(Unexplored::name).toList(),
+        checkedPackages,
+        all(ApplicationFailure.class).map(ApplicationFailure::name).toList());
   }
 
   private void simulate() {
     Simulation simulation = new Simulation(trial.seed(), trial.choices(), false);
     Story story = new Story(simulation);
-    simulation.observe(story);
+    simulation.observe(Observer.both(story, this));
     trial.watch().accept(simulation);
-    onEnded = listener.onStarted(simulation);
+
     World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
     Waits _ = Waits.of(world); // Its classes must not be loaded by a simulated thread.
@@ -99,7 +181,8 @@ final class ProgramRun {
     carrier.unexplored().forEach(gap -> simulation.observer().noted(new Unexplored(gap)));
     world.leftovers().report(Delegating.originOf(main));
     warn(world);
-    warnings = world.warnings();
+    checkedPackages = carrier.checkedPackages.stream().flatMap(it -> it.get().stream()).toList();
+    evidence = world.evidence();
     world.programFaults().recordRelevance();
     simulation.observer().noted(new RunEnded(world.now(), world.evidence()));
     String message = simulation.named(failureMessage());
@@ -110,15 +193,17 @@ final class ProgramRun {
     }
     failureDetails = details.isEmpty() ? null : details;
     Throwable thrown = thrown();
-    outcome =
-        new Simulated.Outcome(
-            message,
-            thrown == null ? details : withFailureDetails(Stacks.of(thrown)),
-            simulation.traceHash(),
-            simulation.queue().nowNanos(),
-            simulation.queue().executed(),
-            world.programFaults().counts(),
-            story.account(message));
+    String allDetails = thrown == null ? details : withFailureDetails(Stacks.of(thrown));
+    Carrier.Failure failure = carrier.failure();
+    RunResult.Verdict verdict =
+        failure == null
+            ? RunResult.Verdict.PASSED
+            : message.isEmpty()
+                ? RunResult.Verdict.skipped(allDetails, thrown)
+                : RunResult.Verdict.failed(failure.ending(), message, allDetails, thrown);
+    result =
+        RunResult.of(
+            simulation, verdict, story.account(message), notes(world.programFaults().counts()));
   }
 
   private void warn(World world) {
@@ -196,9 +281,8 @@ final class ProgramRun {
     }
     Class<?> program = Delegating.originOf(main);
 
-    // The stacks move into the report. A test that has a listener writes no report.
-    boolean movesStacks =
-        hangs(world) && !carrier.hasFailedEarly() && listener.equals(RunListener.NONE);
+    // The stacks move into the report.
+    boolean movesStacks = hangs(world) && !carrier.hasFailedEarly();
     try {
       if (hangs(world) || isDeadlock) {
         waits.addAll(Waits.of(world).ofThreads(program));
@@ -224,43 +308,22 @@ final class ProgramRun {
     return failure == null ? null : failure.thrown();
   }
 
-  /// Returns the run's outcome. If the run was aborted by an interrupt or by the watchdog for
-  /// hangs, the outcome has no trace, because the simulation thread may still be running.
-  Simulated.Outcome outcome() {
-    Simulated.Outcome completed = outcome;
-    if (completed != null) {
-      return completed;
-    }
+  /// Returns the result of a run that an interrupt or the watchdog for hangs has aborted. It has no
+  /// trace, because the simulation thread may still be running.
+  private RunResult abandoned() {
     Carrier.Failure failure = carrier.failure();
     String stacks = failure == null ? "" : failure.stacks();
     failureDetails = stacks.isEmpty() ? null : stacks;
+    String why = failureMessage().isEmpty() ? "the run was interrupted" : failureMessage();
     World world = startedWorld;
-    if (world == null) {
-      return new Simulated.Outcome(
-          failureMessage(), stacks, "", 0, 0, Collections.emptyMap(), List.of());
-    }
-    var queue = world.simulation().queue();
-    return new Simulated.Outcome(
-        failureMessage(),
-        stacks,
+    return new RunResult(
+        trial.seed(),
+        RunResult.Verdict.failed(Ending.STOPPED, why, stacks, thrown()),
         "",
-        queue.nowNanos(),
-        queue.executed(),
-        world.programFaults().fired(),
-        List.of());
-  }
-
-  /// Prints the run's warnings, and throws if the run failed or was skipped. A failure report
-  /// includes the run's last events.
-  void requirePassed() {
-    warnings.forEach(Warnings::printOnce);
-    Simulated.Outcome result = outcome();
-    if (result.skipped() && thrown() instanceof RuntimeException assumption) {
-      throw assumption;
-    }
-    if (!result.why().isEmpty()) {
-      String report = Story.report(trial.seed(), result.nanos(), result.why(), result.lately());
-      throw new AssertionError(withFailureDetails(report), thrown());
-    }
+        world == null ? 0 : world.simulation().queue().nowNanos(),
+        world == null ? 0 : world.simulation().queue().executed(),
+        List.of(),
+        notes(world == null ? Collections.emptyMap() : world.programFaults().fired()),
+        Collections.emptyMap());
   }
 }

@@ -11,6 +11,7 @@ import dev.dcore.sim.monitoring.events.Content;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
@@ -59,15 +60,14 @@ final class Replay implements World.Diary, Observer {
   static String difference(Supplier<Trial> trials, Supplier<Simulated.Program> mains) {
     List<Entry> firstRunEvents = new ArrayList<>();
     StringBuilder difference = new StringBuilder();
-    List<Simulated.Outcome> outcomes = new ArrayList<>();
+    List<RunResult> outcomes = new ArrayList<>();
     for (boolean isSecondRun : List.of(false, true)) {
       outcomes.add(
           new ProgramRun(
                   trials.get(),
                   mains.get(),
                   simulation -> new Replay(simulation, firstRunEvents, isSecondRun, difference))
-              .run()
-              .outcome());
+              .run());
     }
     if (difference.isEmpty()
         && !describe(outcomes.getFirst()).equals(describe(outcomes.getLast()))) {
@@ -80,8 +80,8 @@ final class Replay implements World.Diary, Observer {
     return difference.toString();
   }
 
-  private static String describe(Simulated.Outcome outcome) {
-    String how = outcome.why().isEmpty() ? "passes" : "fails with \"" + outcome.why() + "\"";
+  private static String describe(RunResult outcome) {
+    String how = outcome.passed() ? "passes" : "fails with \"" + outcome.failure() + "\"";
     return how + " after " + outcome.events() + " events";
   }
 

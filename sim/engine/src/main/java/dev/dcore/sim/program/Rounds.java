@@ -1,8 +1,10 @@
 package dev.dcore.sim.program;
 
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Mistakes;
 import dev.dcore.sim.threads.Stacks;
@@ -86,12 +88,13 @@ final class Rounds {
     for (Client client : clients) {
       Exception failure = client.failure;
       if (!client.hasSucceeded && failure != null) {
-        world.warn(
+        String text =
             "%s of a workload failed in every round: %s throws %s"
                 .formatted(
                     client.name,
                     Stacks.line(failure.getStackTrace()),
-                    failure.getClass().getName()));
+                    failure.getClass().getName());
+        world.warn(new Caveat(ShownText.of(text), Caveat.Kind.WEAK_RUN));
       }
     }
   }

@@ -6,7 +6,6 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.Delegating;
@@ -19,8 +18,9 @@ import dev.dcore.sim.machines.ProgramFaults;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.service.TrialScope;
 import dev.dcore.sim.threads.Carrier;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,24 +91,6 @@ public final class Simulated {
     public boolean skipped() {
       return why.isEmpty() && !details.isEmpty();
     }
-
-    /// Converts this outcome to a scenario result. A run ends at its first failure, so the result
-    /// has at most one violation.
-    ///
-    /// @hidden
-    @Internal
-    public ScenarioResult result(String scenario, Trial trial, Map<String, Object> figures) {
-      List<String> violations = why.isEmpty() ? List.of() : List.of(why);
-      return new ScenarioResult(
-          scenario,
-          trial.seed(),
-          trial.nodes(),
-          traceHash,
-          nanos / 1e9,
-          events,
-          figures,
-          violations);
-    }
   }
 
   /// The polling interval of [#await]. Conditions often call a server, so faster polling would slow
@@ -155,8 +137,7 @@ public final class Simulated {
       runInside(main);
       return;
     }
-    ProgramRun run = new ProgramRun(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), main);
-    Reuse.onlyIfGuarded(run::runForTest).requirePassed();
+    new ProgramRun(TrialScope.trial(seed, 0), main).runForTest();
   }
 
   private static void runInside(Program main) {
@@ -170,11 +151,27 @@ public final class Simulated {
   /// Like [#run(long, Program)], but uses the trial's seed and faults, and returns a failure
   /// instead of throwing it. An interrupt abandons the run.
   public static Outcome attempt(Trial trial, Program main) {
-    Outcome outcome = new ProgramRun(trial, main).run().outcome();
-    if (outcome.why().isEmpty()) {
+    RunResult run = result(trial, main);
+    return new Outcome(
+        run.violation(),
+        run.details(),
+        run.traceHash(),
+        run.nanos(),
+        run.events(),
+        run.faults(),
+        run.recentEvents());
+  }
+
+  /// Like [#attempt], with all that a campaign needs to know.
+  ///
+  /// @hidden
+  @Internal
+  public static RunResult result(Trial trial, Program main) {
+    RunResult run = new ProgramRun(trial, main).run();
+    if (run.passed()) {
       trial.choices().warnIfStale();
     }
-    return outcome;
+    return run;
   }
 
   /// Checks determinism by running a trial twice, on freshly loaded classes.

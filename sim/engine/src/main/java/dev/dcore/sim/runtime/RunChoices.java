@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 ///   a delay.
 /// - A *buggify point*, as in FoundationDB, is a place where the code under test can take a rare
 ///   path on purpose.
-/// - A *fork* is a point in virtual time at which the random choices are reseeded.
 @Internal
 public final class RunChoices implements ChoiceLog {
   private static final String BUGGIFY = "buggify:";
@@ -69,8 +67,6 @@ public final class RunChoices implements ChoiceLog {
   /// The surprises that a saved run is expected to draw; empty for any other run.
   private final List<String> expected;
 
-  private final Forks forks;
-  private LongSupplier clock = () -> 0;
   private final List<Drawn> drawn = new ArrayList<>();
   private Consumer<Drawn> listener = _ -> {};
   private final Track countingTrack = new CountingTrack();
@@ -82,7 +78,7 @@ public final class RunChoices implements ChoiceLog {
   /// @param quietLabels a filter for the labels whose draws are forced to their quiet value
   /// @param recordedLabels a filter for the labels whose draws are recorded for [#drawn]
   public RunChoices(Predicate<String> quietLabels, Predicate<String> recordedLabels) {
-    this(quietLabels, recordedLabels, false, null, List.of(), Forks.NONE);
+    this(quietLabels, recordedLabels, false, null, List.of());
   }
 
   private RunChoices(
@@ -90,10 +86,9 @@ public final class RunChoices implements ChoiceLog {
       Predicate<String> recordedLabels,
       boolean surprises,
       @Nullable Map<String, Set<Long>> allowedOrdinals,
-      List<String> expected,
-      Forks forks) {
+      List<String> expected) {
     this.expected = expected;
-    this.forks = forks;
+
     this.quietLabels = quietLabels;
     this.recordedLabels = recordedLabels;
     this.surprises = surprises;
@@ -107,7 +102,7 @@ public final class RunChoices implements ChoiceLog {
 
   /// Returns a log that changes no draws and records the surprises; see [#only].
   public static RunChoices withSurprises() {
-    return new RunChoices(label -> false, label -> false, true, null, List.of(), Forks.NONE);
+    return new RunChoices(label -> false, label -> false, true, null, List.of());
   }
 
   /// Returns a log that allows only the given surprises, and records them. All other draws of the
@@ -133,8 +128,7 @@ public final class RunChoices implements ChoiceLog {
       long ordinal = separator < 0 ? 0 : Long.parseLong(each.substring(separator + 1));
       allowedOrdinals.computeIfAbsent(label, _ -> new TreeSet<>()).add(ordinal);
     }
-    return new RunChoices(
-        label -> false, label -> false, true, allowedOrdinals, expected, Forks.NONE);
+    return new RunChoices(label -> false, label -> false, true, allowedOrdinals, expected);
   }
 
   /// Returns a new log like this one that overrides and records additional draws.
@@ -147,19 +141,17 @@ public final class RunChoices implements ChoiceLog {
         recordedLabels.or(recorded),
         surprises,
         allowedOrdinals,
-        expected,
-        forks);
+        expected);
   }
 
-  /// Returns a new log with these settings that reseeds the run at the given forks.
-  public RunChoices forked(Forks next) {
-    return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, expected, next);
+  /// Returns a new log with these settings.
+  public RunChoices copy() {
+    return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, expected);
   }
 
-  /// Returns a new log with these settings, for a further run that is never stale.
+  /// Like [#copy], for a further run that is never stale.
   public RunChoices again() {
-    return new RunChoices(
-        quietLabels, recordedLabels, surprises, allowedOrdinals, List.of(), forks);
+    return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, List.of());
   }
 
   /// Records a surprise that was not drawn, so that a saved run lists it for [#takeListed].
@@ -182,15 +174,6 @@ public final class RunChoices implements ChoiceLog {
   /// Whether only listed surprises can happen, as in a saved or shrunk run.
   public boolean isRestricted() {
     return allowedOrdinals != null;
-  }
-
-  public Forks forks() {
-    return forks;
-  }
-
-  /// Sets the virtual clock that determines which fork is in effect.
-  void clock(LongSupplier nowNanos) {
-    clock = nowNanos;
   }
 
   private static boolean canBeSurprise(String label) {
@@ -278,11 +261,6 @@ public final class RunChoices implements ChoiceLog {
       draws++;
       return value;
     }
-
-    @Override
-    public long salt() {
-      return forks.isEmpty() ? 0 : forks.salt(clock.getAsLong());
-    }
   }
 
   /// Records or overrides the draws of one label.
@@ -313,11 +291,6 @@ public final class RunChoices implements ChoiceLog {
     @Override
     public Track ofQuiet() {
       return recordsQuiet ? this : countingTrack;
-    }
-
-    @Override
-    public long salt() {
-      return countingTrack.salt();
     }
 
     /// Returns the value that the run uses for a draw: the drawn value, or else the quiet value if

@@ -64,7 +64,6 @@ public final class Simulation {
     this.seed = seed;
     this.log = log;
     this.buggified = buggified;
-    log.clock(queue::nowNanos);
     this.network = new SimNetwork(queue, seed, choices("network"));
     this.ledger = new FaultLedger(network);
     names.put(NodeId.NONE.toString(), "-");

@@ -2,7 +2,6 @@ package dev.dcore.sim.scenario;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.BitSet;
@@ -102,21 +101,8 @@ public final class Cluster {
   /// Returns the result of the run so far.
   ///
   /// @param picture an HTML file that shows a violation, or null
-  public ScenarioResult result(
-      String scenario,
-      int nodes,
-      Map<String, Object> figures,
-      List<String> violations,
-      @Nullable String picture) {
-    return new ScenarioResult(
-        scenario,
-        simulation.seed(),
-        nodes,
-        simulation.traceHash(),
-        simulation.queue().nowNanos() / 1e9,
-        simulation.queue().executed(),
-        figures,
-        violations,
-        picture);
+  public RunResult result(
+      Map<String, Object> figures, List<String> violations, @Nullable String picture) {
+    return RunResult.of(simulation, RunResult.Verdict.of(violations, picture), figures);
   }
 }

@@ -3,7 +3,6 @@ package dev.dcore.sim.service;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
-import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.check.model.Answers;
 import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.history.HistoryPicture;
@@ -125,7 +124,7 @@ public final class Clients<I, O> {
   }
 
   private <S> void check(Answers<S, I> sequential) {
-    caveat().ifPresent(Warnings::printOnce);
+    caveat().ifPresent(cluster::warn);
     cluster.setCheckingHistory(true);
     Verdict verdict = Linearizability.check(sequential, history, STEPS_MAX);
     cluster.setCheckingHistory(false);

@@ -20,6 +20,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.sim.base.Counts;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
@@ -30,6 +31,8 @@ import dev.dcore.sim.explain.state.ServicesOfNodes;
 import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.explain.story.Story;
 import dev.dcore.sim.history.SequentialModel;
+import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
@@ -97,6 +100,9 @@ public final class SimulatedCluster {
   /// test's calls record its services and properties in this object, for the checker to explore.
   private final @Nullable Subject subject;
 
+  /// The campaign's view of this run, if it belongs to one.
+  private final Optional<TrialScope> scope;
+
   private final Story story;
   private final SampledProperties properties;
   private final EnumSet<FaultKind> excluded = EnumSet.copyOf(FaultPlan.ON_REQUEST);
@@ -124,13 +130,15 @@ public final class SimulatedCluster {
     this.properties = new SampledProperties(simulation.queue(), reason -> failure(reason, null));
     simulation.observe(Observer.both(story, new OversizedMessages()));
     trial.watch().accept(simulation);
+    this.scope = TrialScope.of(trial);
+    scope.ifPresent(it -> it.onStarted(this));
   }
 
   /// Starts nodes n1 to nN, which join through n1, and runs them for five virtual seconds.
   ///
   /// @param services the services to run on every node
   public static SimulatedCluster start(long seed, int nodes, Service.Factory... services) {
-    return new Trial(seed, nodes).start(services);
+    return TrialScope.trial(seed, nodes).start(services);
   }
 
   /// Like [#start], but the nodes also form a group that replicates a state machine. The run fails
@@ -140,7 +148,7 @@ public final class SimulatedCluster {
   ///   because no object may survive the restart of a process
   public static SimulatedCluster replicated(
       long seed, int nodes, Supplier<? extends StateMachine> machine, Service.Factory... services) {
-    return new Trial(seed, nodes).replicated(machine, services);
+    return TrialScope.trial(seed, nodes).replicated(machine, services);
   }
 
   /// Like [#replicated(long, int, Supplier, Service.Factory...)], but runs named state machines
@@ -246,7 +254,9 @@ public final class SimulatedCluster {
 
   /// Advances virtual time, without crashing any node.
   public void runFor(Duration time) {
-    if (!recordIfModelChecking(Subject::declare)) {
+    if (scope.isPresent() && Thread.currentThread().isInterrupted()) {
+      throw new IllegalStateException("the run was interrupted");
+    } else if (!recordIfModelChecking(Subject::declare)) {
       simulation.runFor(time.toNanos());
     }
   }
@@ -386,6 +396,19 @@ public final class SimulatedCluster {
   /// Returns each situation of [#sometimes], and whether this run has reached it.
   public Map<String, Boolean> reached() {
     return properties.reached();
+  }
+
+  /// Returns what the run has tested so far.
+  Evidence evidence() {
+    Evidence evidence = new Evidence();
+    reached().forEach(evidence::sometimes);
+    return evidence;
+  }
+
+  /// Warns that this run proves little. A campaign says for which of its seeds that holds.
+  void warn(String text) {
+    scope.ifPresentOrElse(
+        it -> it.warn(new Caveat(text, Caveat.Kind.WEAK_RUN)), () -> Warnings.printOnce(text));
   }
 
   /// Advances virtual time until the condition holds, and fails the run if it does not hold within

@@ -219,11 +219,6 @@ public record Attempt(
   }
 
   String reason() {
-    return reason(violation);
-  }
-
-  /// Normalizes a violation so that equivalent failures compare equal.
-  public static String reason(String violation) {
     return Reasons.of(violation);
   }
 }

@@ -61,18 +61,12 @@ public final class Shrink {
     this.smallest = first;
   }
 
-  /// Shrinks a run, using all cores.
+  /// Shrinks a run, with at most `jobs` concurrent runs.
   ///
   /// @param budgetUsed a function that returns how much of the budget (time or runs) has been used,
   ///   as a fraction. Once it reaches 1, no new run starts.
   /// @param progress a callback that receives the original run, and then each smaller one
   /// @return the smallest failing run found, or null if the original run passes
-  public static @Nullable Attempt of(
-      Attempt.Run run, DoubleSupplier budgetUsed, Consumer<Attempt> progress) {
-    return of(run, Runtime.getRuntime().availableProcessors(), budgetUsed, progress);
-  }
-
-  /// Like [#of(Attempt.Run, DoubleSupplier, Consumer)], with at most `jobs` concurrent runs.
   public static @Nullable Attempt of(
       Attempt.Run run, int jobs, DoubleSupplier budgetUsed, Consumer<Attempt> progress) {
     Attempt first = Attempt.untilEnd(run);

@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import dev.dcore.sim.base.Debugger;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.threads.agent.Locking;
 import dev.dcore.sim.threads.races.Detector;
 import dev.dcore.sim.threads.races.Race;
@@ -53,8 +54,11 @@ public final class Carrier extends Thread {
   ///
   /// @param why a message that names the source line. It is empty if `thrown` explains the failure
   /// @param stacks the stack traces of stuck threads, or an empty string
-  public record Failure(
-      String why, String stacks, @Nullable Throwable thrown, boolean isDeadlock) {}
+  public record Failure(Ending ending, String why, String stacks, @Nullable Throwable thrown) {
+    public boolean isDeadlock() {
+      return ending == Ending.DEADLOCK;
+    }
+  }
 
   private final Runnable events;
   private final Monitors monitors = new Monitors();
@@ -332,9 +336,7 @@ public final class Carrier extends Thread {
   }
 
   public List<String> unexplored() {
-    Set<String> gaps = new LinkedHashSet<>(unexplored);
-    checkedPackages.forEach(each -> each.get().forEach(it -> gaps.add(Race.UNCHECKED_PREFIX + it)));
-    return List.copyOf(gaps);
+    return List.copyOf(unexplored);
   }
 
   /// From now on, an `AssertionError` fails the run only if it ends a thread.
@@ -496,18 +498,22 @@ public final class Carrier extends Thread {
   }
 
   public void fail(String why, String stacks) {
-    fail(new Failure(why, stacks, null, false));
+    fail(Ending.VIOLATION, why, stacks);
+  }
+
+  public void fail(Ending ending, String why, String stacks) {
+    fail(new Failure(ending, why, stacks, null));
   }
 
   public void fail(Throwable thrown) {
     if (thrown.equals(mayBeCaught)) {
       mayBeCaught = null;
     }
-    fail(new Failure("", "", thrown, false));
+    fail(new Failure(Ending.VIOLATION, "", "", thrown));
   }
 
   public void fail(String why, Throwable thrown) {
-    fail(new Failure(why, "", thrown, false));
+    fail(new Failure(Ending.VIOLATION, why, "", thrown));
   }
 
   private void fail(Failure first) {
@@ -517,7 +523,7 @@ public final class Carrier extends Thread {
   }
 
   void failWithDeadlock(String why, String stacks) {
-    fail(new Failure("deadlock: " + why, stacks, null, true));
+    fail(Ending.DEADLOCK, "deadlock: " + why, stacks);
   }
 
   public @Nullable Failure failure() {

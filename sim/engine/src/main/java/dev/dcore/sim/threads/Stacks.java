@@ -52,6 +52,10 @@ public final class Stacks {
   /// The simulator's packages in which a thread may block on behalf of a JDK call.
   private static final List<String> WAITS = List.of(THREADS_PACKAGE, "dev.dcore.sim.files.");
 
+  /// These call the user's method for each seed, on a real thread.
+  private static final List<String> CALLERS =
+      List.of("dev.dcore.sim.junit.SeedsExtension", "dev.dcore.sim.service.TrialScope");
+
   private static final int CAUSES_MAX = 8;
 
   private Stacks() {}
@@ -213,6 +217,7 @@ public final class Stacks {
   static String frames(StackTraceElement... fullStack) {
     StackTraceElement[] stack =
         Stream.of(fullStack)
+            .takeWhile(frame -> !Prefixes.match(CALLERS, frame.getClassName()))
             .filter(frame -> !isOfHook(frame) && !Prefixes.match(SIMULATOR, frame.getClassName()))
             .toArray(StackTraceElement[]::new);
     int first = 0;

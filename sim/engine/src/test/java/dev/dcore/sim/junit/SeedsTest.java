@@ -1,19 +1,15 @@
 package dev.dcore.sim.junit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.ParallelSeeds;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +39,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class SeedsTest {
   private static final String SHARD = "dcore.seeds.shard";
   private static final List<String> OPTIONS =
-      List.of(Seeds.SEED_PROPERTY, Seeds.TIMES_PROPERTY, ParallelSeeds.FRESH_PROPERTY, SHARD);
+      List.of(Seeds.SEED_PROPERTY, Seeds.TIMES_PROPERTY, SeedProperties.FRESH, SHARD);
   private static final Set<Long> RUN = new ConcurrentSkipListSet<>();
   private static final Map<Long, Long> DRAWN = new ConcurrentSkipListMap<>();
 
@@ -58,12 +54,12 @@ final class SeedsTest {
     /// Its parameter is for JUnit to resolve.
     @BeforeEach
     void begin(TestInfo test) {
-      assertEquals(Set.of("dcore-seeds", "soak"), test.getTags());
+      assertEquals(Set.of("dcore-seeds"), test.getTags());
     }
 
     @Seeds(20)
     void holds(long seed) {
-      RUN.add(seed);
+      assertTrue(RUN.add(seed));
     }
 
     @Seeds(value = 3, first = 100)
@@ -74,6 +70,11 @@ final class SeedsTest {
     @Seeds(20)
     void failsForTwo(long seed) {
       assertTrue(seed != 7 && seed != 11, "not this one");
+    }
+
+    @Seeds(4)
+    void failsInColour(long seed) {
+      fail("order " + seed + "\033[2J\nexcerpt");
     }
 
     @Seeds(value = 20, replay = "./dcore sim thing --seed")
@@ -141,12 +142,14 @@ final class SeedsTest {
   void failureNamesAllSeedsAndHowToRunEachAgain() {
     String message = run("failsForTwo", long.class).getFirst();
 
-    assertTrue(message.startsWith("2 of 20 seeds fail:"), message);
-    assertTrue(message.contains("seed 7: "), message);
+    assertTrue(message.contains("seeds 1 to 20: 2 of 20 runs fail"), message);
+    assertTrue(message.contains("also with the seed 11"), message);
     assertTrue(message.contains("not this one"), message);
+    assertTrue(message.contains("Properties.failsForTwo(SeedsTest.java:"), message);
+    assertFalse(message.contains("at dev.dcore.sim.campaign"), message);
     assertTrue(
         message.contains(
-            "again with: ./dcore test '-Dtest=SeedsTest$Properties#failsForTwo' -Ddcore.seed=11 -Ddcore.seeds.origin="),
+            "again: ./dcore test '-Dtest=SeedsTest$Properties#failsForTwo' -Ddcore.seed=7 -Ddcore.seeds.origin="),
         message);
   }
 
@@ -161,26 +164,17 @@ final class SeedsTest {
 
   @Test
   void reportHasOneExcerptForAReasonAndNoControlCharacters() {
-    AssertionError all =
-        assertThrows(
-            AssertionError.class,
-            () ->
-                ParallelSeeds.check(
-                    ParallelSeeds.range(1, 4),
-                    Long::toString,
-                    seed -> fail("order " + seed + "\033[2J\nexcerpt")));
+    String printed = run("failsInColour", long.class).getFirst();
 
-    StringWriter printed = new StringWriter();
-    all.printStackTrace(new PrintWriter(printed));
-    assertEquals(1, printed.toString().lines().filter("excerpt"::equals).count());
-    assertEquals(-1, printed.toString().indexOf('\033'));
+    assertEquals(1, printed.lines().map(String::strip).filter("excerpt"::equals).count());
+    assertEquals(-1, printed.indexOf('\033'));
   }
 
   @Test
   void propertyMayNameAShorterReplay() {
     String message = run("hasItsOwnReplay", long.class).getFirst();
 
-    assertTrue(message.contains("again with: ./dcore sim thing --seed 7"), message);
+    assertTrue(message.contains("again: ./dcore sim thing --seed 7"), message);
   }
 
   @Test
@@ -197,7 +191,7 @@ final class SeedsTest {
   @Test
   void oneSeedCanBeChosen() {
     System.setProperty(Seeds.SEED_PROPERTY, "5");
-    System.setProperty(ParallelSeeds.FRESH_PROPERTY, "1");
+    System.setProperty(SeedProperties.FRESH, "1");
 
     run("holds", long.class);
 
@@ -206,30 +200,18 @@ final class SeedsTest {
   }
 
   @Test
-  void anInvalidNumberIsIgnoredWithAWarning() {
+  void anInvalidNumberIsAnError() {
     System.setProperty(Seeds.SEED_PROPERTY, "random");
-    System.setProperty(Seeds.TIMES_PROPERTY, "-1");
-    PrintStream original = System.err;
-    var printed = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(printed, true, UTF_8));
-    try {
-      assertEquals(List.of(), run("holds", long.class));
-      System.setProperty(Seeds.TIMES_PROPERTY, "1.5");
-      assertEquals(ParallelSeeds.chosen(1, 20), List.copyOf(RUN));
-    } finally {
-      System.setErr(original);
-    }
 
-    assertEquals(ParallelSeeds.range(1, 20), List.copyOf(RUN));
-    for (String value : List.of("random", "-1", "1.5")) {
-      assertTrue(printed.toString(UTF_8).contains(value + "\", so it is ignored"), value);
-    }
+    assertEquals(
+        List.of("dcore.seed must be a whole number, not \"random\""), run("holds", long.class));
+    assertEquals(Set.of(), RUN);
   }
 
   @Test
   void halfOfTheSeedsCanBeFresh() {
     System.setProperty(Seeds.TIMES_PROPERTY, "3");
-    System.setProperty(ParallelSeeds.FRESH_PROPERTY, "1");
+    System.setProperty(SeedProperties.FRESH, "1");
 
     run("startsLater", long.class);
 
@@ -242,7 +224,7 @@ final class SeedsTest {
 
   @Test
   void shardsDivideFixedAndFreshSeeds() {
-    System.setProperty(ParallelSeeds.FRESH_PROPERTY, "1");
+    System.setProperty(SeedProperties.FRESH, "1");
     List<Long> all = ParallelSeeds.chosen(1, 20);
     List<Long> ran = new ArrayList<>();
     for (String shard : List.of("1/3", "2/3", "3/3")) {
@@ -273,7 +255,7 @@ final class SeedsTest {
   }
 
   private static List<Long> freshSeeds(long value) {
-    System.setProperty(ParallelSeeds.FRESH_PROPERTY, String.valueOf(value));
+    System.setProperty(SeedProperties.FRESH, String.valueOf(value));
     return ParallelSeeds.chosen(1, 200).subList(100, 200);
   }
 

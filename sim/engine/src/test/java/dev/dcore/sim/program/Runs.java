@@ -23,7 +23,8 @@ final class Runs {
 
   /// Fails the test unless the program passes without faults.
   static void calmly(Simulated.Program main) {
-    new ProgramRun(calm(1), main).run().requirePassed();
+    ProgramRun program = new ProgramRun(calm(1), main);
+    program.requirePassed(program.run());
   }
 
   /// Runs the program without faults and returns why it failed, or an empty string if it passed.

@@ -175,7 +175,7 @@ class ScenarioTest {
           return "";
         };
 
-    Attempt smallest = Shrink.of(run, () -> 0, _ -> {});
+    Attempt smallest = Shrink.of(run, 2, () -> 0, _ -> {});
 
     assertNotNull(smallest);
     // One draw selects the slot, and one triggers its fault.
@@ -200,7 +200,7 @@ class ScenarioTest {
           return "";
         };
 
-    Attempt smallest = Shrink.of(run, () -> 0, _ -> {});
+    Attempt smallest = Shrink.of(run, 2, () -> 0, _ -> {});
 
     assertNotNull(smallest);
     assertEquals(List.of("operator/injection/happens#2"), smallest.surprises());

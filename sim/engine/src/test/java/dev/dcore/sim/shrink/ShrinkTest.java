@@ -56,7 +56,7 @@ final class ShrinkTest {
   @Test
   void onlyWhatTheFailureNeedsIsLeft() {
     Attempt smallest =
-        Shrink.of(run(faults -> faults.containsAll(List.of(3, 17, 80))), () -> 0, _ -> {});
+        Shrink.of(run(faults -> faults.containsAll(List.of(3, 17, 80))), 2, () -> 0, _ -> {});
 
     assertNotNull(smallest);
     assertEquals(
@@ -74,7 +74,7 @@ final class ShrinkTest {
           return lost.isEmpty() ? "no fault happened" : lost;
         };
 
-    Attempt smallest = Shrink.of(either, () -> 0, _ -> {});
+    Attempt smallest = Shrink.of(either, 2, () -> 0, _ -> {});
 
     assertNotNull(smallest);
     assertEquals(List.of("chaos/fault-17/happens"), smallest.surprises());
@@ -134,6 +134,6 @@ final class ShrinkTest {
 
   @Test
   void runThatPassesIsNotShrunk() {
-    assertNull(Shrink.of(run(_ -> false), () -> 0, _ -> {}));
+    assertNull(Shrink.of(run(_ -> false), 2, () -> 0, _ -> {}));
   }
 }

@@ -5,12 +5,12 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Cluster;
 import dev.dcore.sim.scenario.Faults;
 import dev.dcore.sim.scenario.Nemesis;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,14 +92,14 @@ public final class AggregateScenario {
   }
 
   /// Runs the scenario. Call it only once.
-  public ScenarioResult run() {
+  public RunResult run() {
     return run(_ -> {});
   }
 
   /// Like [#run()], but lets the caller observe the simulation.
   ///
   /// @param watch receives the simulation before it starts
-  public ScenarioResult run(Consumer<Simulation> watch) {
+  public RunResult run(Consumer<Simulation> watch) {
     watch.accept(simulation);
     List<SimProcess> nodes = cluster.add(settings.nodes, settings.nodes);
     Choice older = simulation.choices("world").choice("older-release");
@@ -121,7 +121,7 @@ public final class AggregateScenario {
     figures.put("olderMembers", nodes.size() - participants.size());
     figures.put("draws", simulation.log().draws());
     figures.put("faults", faults.counts());
-    return cluster.result(NAME, settings.nodes, figures, violations, null);
+    return cluster.result(figures, violations, null);
   }
 
   private void advance(long endNanos) {

@@ -6,12 +6,12 @@ import dev.dcore.sim.overload.RecoveryChecker;
 import dev.dcore.sim.overload.Starvation;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Cluster;
 import dev.dcore.sim.scenario.Faults;
 import dev.dcore.sim.scenario.Nemesis;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.scenario.Scenario;
 import dev.dcore.sim.transport.SimNetwork;
 import java.time.Duration;
@@ -106,19 +106,19 @@ public final class MembershipScenario {
   }
 
   /// Runs the whole scenario.
-  public static ScenarioResult run(Settings settings) {
+  public static RunResult run(Settings settings) {
     return new MembershipScenario(settings, RunChoices.plain()).run();
   }
 
   /// Runs the scenario. Call it only once.
-  public ScenarioResult run() {
+  public RunResult run() {
     return run(watched -> {});
   }
 
   /// Like [#run()], but lets the caller observe the simulation.
   ///
   /// @param watch a callback that receives the simulation before it starts
-  public ScenarioResult run(Consumer<Simulation> watch) {
+  public RunResult run(Consumer<Simulation> watch) {
     watch.accept(simulation);
     List<SimProcess> nodes = cluster.add(settings.nodes, SEEDS);
     // The first node founds the cluster, and the others join it.
@@ -187,7 +187,7 @@ public final class MembershipScenario {
     return Math.max(faultsEndNanos, checker.lastDeathNanos()) + QUIET_NANOS;
   }
 
-  private ScenarioResult result(List<String> violations) {
+  private RunResult result(List<String> violations) {
     SimNetwork.Counters network = simulation.network().counters();
     double seconds = simulation.queue().nowNanos() / 1e9;
     Map<String, Object> figures = new LinkedHashMap<>();
@@ -207,6 +207,6 @@ public final class MembershipScenario {
     figures.put("draws", simulation.log().draws());
     figures.put("faults", faults.counts());
     figures.put("buggify", new LinkedHashMap<>(simulation.log().buggified()));
-    return cluster.result(NAME, settings.nodes, figures, violations, null);
+    return cluster.result(figures, violations, null);
   }
 }

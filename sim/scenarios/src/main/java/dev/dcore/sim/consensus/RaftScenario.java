@@ -20,12 +20,12 @@ import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.overload.Slowness;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Cluster;
 import dev.dcore.sim.scenario.Faults;
 import dev.dcore.sim.scenario.Nemesis;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.scenario.Scenario;
 import dev.dcore.sim.transport.NetworkTap;
 import java.time.Duration;
@@ -143,7 +143,7 @@ public final class RaftScenario {
   }
 
   /// Runs the whole scenario.
-  public static ScenarioResult run(Settings settings) {
+  public static RunResult run(Settings settings) {
     return new RaftScenario(settings, RunChoices.plain()).run();
   }
 
@@ -188,14 +188,14 @@ public final class RaftScenario {
   }
 
   /// Runs the scenario. Call it only once.
-  public ScenarioResult run() {
+  public RunResult run() {
     return run(watched -> {});
   }
 
   /// Like [#run()], but lets the caller observe the simulation.
   ///
   /// @param watch receives the simulation before it starts
-  public ScenarioResult run(Consumer<Simulation> watch) {
+  public RunResult run(Consumer<Simulation> watch) {
     watch.accept(simulation);
     cluster.startWithin(settings.settleNanos / 4, simulation.processes(), SimProcess::start);
     long endNanos = Math.max(settings.settleNanos + settings.faultNanos, settings.runNanos);
@@ -248,7 +248,7 @@ public final class RaftScenario {
         + (workload.idle() ? "" : "; clients are still waiting");
   }
 
-  private ScenarioResult result(List<String> violations) {
+  private RunResult result(List<String> violations) {
     Map<String, Integer> faultCounts = faults.counts();
     faultCounts.putAll(checker.happened());
     Map<String, Object> figures = new LinkedHashMap<>();
@@ -260,6 +260,6 @@ public final class RaftScenario {
     figures.put("draws", simulation.log().draws());
     figures.put("faults", faultCounts);
     figures.put("buggify", new LinkedHashMap<>(simulation.log().buggified()));
-    return cluster.result(NAME, settings.nodes, figures, violations, workload.picture());
+    return cluster.result(figures, violations, workload.picture());
   }
 }

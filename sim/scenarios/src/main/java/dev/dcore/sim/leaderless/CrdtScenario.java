@@ -5,10 +5,10 @@ import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Faults;
 import dev.dcore.sim.scenario.Nemesis;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -98,14 +98,14 @@ public final class CrdtScenario {
   }
 
   /// Runs the scenario. Call it only once.
-  public ScenarioResult run() {
+  public RunResult run() {
     return run(_ -> {});
   }
 
   /// Like [#run()], but lets the caller observe the simulation.
   ///
   /// @param watch receives the simulation before it starts
-  public ScenarioResult run(Consumer<Simulation> watch) {
+  public RunResult run(Consumer<Simulation> watch) {
     watch.accept(simulation);
     cluster.machines.startWithin(SETTLE_NANOS / 2, cluster.members(), cluster::start);
     long endNanos =
@@ -150,7 +150,7 @@ public final class CrdtScenario {
     return cluster.violations();
   }
 
-  private ScenarioResult result(List<String> violations) {
+  private RunResult result(List<String> violations) {
     Map<String, Integer> fired = faults.counts();
     fired.putAll(cluster.eventCounts());
     Map<String, Object> figures = new LinkedHashMap<>();
@@ -159,6 +159,6 @@ public final class CrdtScenario {
     figures.put("convergedAfterMillis", convergedNanos / 1_000_000);
     figures.put("draws", simulation.log().draws());
     figures.put("faults", fired);
-    return cluster.machines.result(NAME, settings.nodes, figures, violations, null);
+    return cluster.machines.result(figures, violations, null);
   }
 }

@@ -3,8 +3,8 @@ package dev.dcore.sim.measure;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class BootstrapScenario {
   private BootstrapScenario() {}
 
   /// Runs the scenario, and passes the simulation to `watch` before it starts.
-  public static ScenarioResult run(
+  public static RunResult run(
       long seed, int nodes, RunChoices choices, Consumer<Simulation> watch) {
     MeasuredCluster cluster = new MeasuredCluster(seed, nodes, SwimConfig.DEFAULT, choices);
     Traffic traffic = new Traffic();
@@ -35,16 +35,10 @@ public final class BootstrapScenario {
     figures.put("bytesPerNode", traffic.bytes() / nodes);
     figures.put("datagrams", traffic.datagrams());
     figures.put("streams", traffic.streams());
-    return new ScenarioResult(
-        NAME,
-        seed,
-        nodes,
-        simulation.traceHash(),
-        simulation.queue().nowNanos() / 1e9,
-        simulation.queue().executed(),
-        figures,
+    List<String> violations =
         elapsedNanos.isPresent()
             ? List.of()
-            : List.of("the views did not converge within " + LIMIT.toSeconds() + " s"));
+            : List.of("the views did not converge within " + LIMIT.toSeconds() + " s");
+    return RunResult.of(simulation, RunResult.Verdict.of(violations, null), figures);
   }
 }

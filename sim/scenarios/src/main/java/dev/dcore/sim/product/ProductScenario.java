@@ -6,9 +6,9 @@ import dev.dcore.sim.loading.ProductPoints;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Faults;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -80,25 +80,25 @@ public final class ProductScenario {
   }
 
   /// Runs the scenario. Call it only once.
-  public ScenarioResult run() {
+  public RunResult run() {
     return run(_ -> {});
   }
 
   /// Like [#run()], but lets the caller observe the simulation.
   ///
   /// @param beforeStart receives the simulation before it starts
-  public ScenarioResult run(Consumer<Simulation> beforeStart) {
+  public RunResult run(Consumer<Simulation> beforeStart) {
     return run(beforeStart, name.equals(ETCD) ? ProductRun::etcd : _ -> {});
   }
 
   /// Runs the scenario, after letting `customize` adjust the run.
-  ScenarioResult run(Consumer<Simulation> beforeStart, Consumer<ProductRun> customize) {
+  RunResult run(Consumer<Simulation> beforeStart, Consumer<ProductRun> customize) {
     if (preempts) {
       ProductPoints.install(World.HOOKS);
     }
     Trial trial = new Trial(settings.seed, settings.nodes, FaultChoice.DRAWN, choices, beforeStart);
-    Simulated.Outcome outcome =
-        Simulated.attempt(
+    RunResult result =
+        Simulated.result(
             trial,
             () -> {
               if (preempts) {
@@ -109,13 +109,13 @@ public final class ProductScenario {
               run.run();
             });
     Map<String, Integer> faults = new LinkedHashMap<>();
-    outcome.faults().forEach((kind, n) -> faults.put(Faults.label(kind), n));
+    result.faults().forEach((kind, n) -> faults.put(Faults.label(kind), n));
     Map<String, Object> figures = new LinkedHashMap<>();
     if (run != null) {
       faults.putAll(run.procedures());
       figures.put("work", run.work());
     }
     figures.put("faults", faults);
-    return outcome.result(name, trial, figures);
+    return result.with(figures);
   }
 }

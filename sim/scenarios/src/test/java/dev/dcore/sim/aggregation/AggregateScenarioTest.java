@@ -10,9 +10,9 @@ import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.measure.MeasuredCluster;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.transport.NetworkTap;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -106,7 +106,7 @@ class AggregateScenarioTest {
     return cluster.traffic(Duration.ofSeconds(3)).stream().mapToDouble(each -> each).sum() / nodes;
   }
 
-  private static ScenarioResult run(long seed, int nodes, boolean swarm) {
+  private static RunResult run(long seed, int nodes, boolean swarm) {
     var settings = AggregateScenario.Settings.of(seed, nodes, swarm);
     return new AggregateScenario(settings, RunChoices.plain()).run();
   }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -40,16 +40,16 @@ final class RaftPropertyTest {
 
   @Test
   void theSameSeedGivesTheSameRun() {
-    ScenarioResult first = RaftScenario.run(RaftScenario.Settings.of(11, 3));
-    ScenarioResult again = RaftScenario.run(RaftScenario.Settings.of(11, 3));
-    ScenarioResult other = RaftScenario.run(RaftScenario.Settings.of(12, 3));
+    RunResult first = RaftScenario.run(RaftScenario.Settings.of(11, 3));
+    RunResult again = RaftScenario.run(RaftScenario.Settings.of(11, 3));
+    RunResult other = RaftScenario.run(RaftScenario.Settings.of(12, 3));
 
     assertEquals(first.traceHash(), again.traceHash());
     assertNotEquals(first.traceHash(), other.traceHash());
   }
 
   /// Two of the three nodes keep their state on disk, and send it to the node that does not.
-  private static ScenarioResult runWithKeptStates(long seed) {
+  private static RunResult runWithKeptStates(long seed) {
     return run(
         seed,
         3,
@@ -59,7 +59,7 @@ final class RaftPropertyTest {
                 .forEach(SimProcess::keepState));
   }
 
-  private static ScenarioResult run(long seed, int nodes, Consumer<Simulation> prepare) {
+  private static RunResult run(long seed, int nodes, Consumer<Simulation> prepare) {
     RaftScenario.Settings usual = RaftScenario.Settings.swarm(seed, nodes);
     long faults = Duration.ofSeconds(FAULT_SECONDS).toNanos();
     return new RaftScenario(

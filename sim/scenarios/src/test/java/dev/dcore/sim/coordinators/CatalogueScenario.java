@@ -1,7 +1,7 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +14,6 @@ import java.util.Map;
 /// - After the faults end, every node sees exactly the registered instances, with their current
 ///   health, and the store contains nothing else.
 public final class CatalogueScenario {
-  public static final String NAME = "catalogue";
 
   /// The parameters of one run.
   ///
@@ -35,11 +34,10 @@ public final class CatalogueScenario {
   }
 
   /// Runs the scenario until it ends or finds a violation. The metrics of a failed run may be 0.
-  public ScenarioResult run() {
+  public RunResult run() {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("requests", 0L);
     return Site.run(
-        NAME,
         settings.seed,
         settings.agents,
         log,

@@ -9,7 +9,7 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Setting;
 import dev.dcore.sim.coordinators.ConfigurationChecker.Attempt;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -49,10 +49,9 @@ public final class ConfigurationRun {
 
   private ConfigurationRun() throws IOException {}
 
-  public static ScenarioResult run(long seed, RunChoices log) {
+  public static RunResult run(long seed, RunChoices log) {
     Map<String, Object> figures = new LinkedHashMap<>();
-    return Site.run(
-        "configuration", seed, PROGRAMS, log, figures, () -> new ConfigurationRun().run(figures));
+    return Site.run(seed, PROGRAMS, log, figures, () -> new ConfigurationRun().run(figures));
   }
 
   private void run(Map<String, Object> figures) throws NodeFailed, InterruptedException {

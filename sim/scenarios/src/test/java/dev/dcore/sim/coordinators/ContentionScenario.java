@@ -1,7 +1,7 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,7 +11,6 @@ import java.util.Map;
 /// [LockChecker] checks safety throughout. After the faults end, every contender must acquire the
 /// lock.
 public final class ContentionScenario {
-  public static final String NAME = "contention";
 
   /// The name of the metric that counts requests per lock acquisition, excluding keep-alives.
   public static final String REQUESTS = "requestsPerGrant";
@@ -38,16 +37,11 @@ public final class ContentionScenario {
   }
 
   /// Runs the scenario until it ends or finds a violation. The metrics of a failed run may be 0.
-  public ScenarioResult run() {
+  public RunResult run() {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("grants", 0);
     figures.put(REQUESTS, 0L);
     return Site.run(
-        NAME,
-        settings.seed,
-        settings.programs,
-        log,
-        figures,
-        () -> new LockUsers(settings).run(figures));
+        settings.seed, settings.programs, log, figures, () -> new LockUsers(settings).run(figures));
   }
 }

@@ -14,7 +14,7 @@ import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +78,7 @@ class ContentionTest {
   @ValueSource(ints = {5, 500})
   void aHandoverCostsTheSameHoweverManyWait(int programs) {
     var scenario = new ContentionScenario(new Settings(1, programs, 0), RunChoices.plain());
-    ScenarioResult result = scenario.run();
+    RunResult result = scenario.run();
     assertEquals(List.of(), result.violations());
     long requests = (long) result.figures().get(ContentionScenario.REQUESTS);
     assertTrue(requests <= REQUESTS_MAX, requests + " requests for each grant");

@@ -1,7 +1,7 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +12,6 @@ import java.util.Map;
 /// checks safety throughout. After the faults end, each resource must run on its owner, and all
 /// members must see the same placement.
 public final class ResourceScenario {
-  public static final String NAME = "resources";
 
   /// The parameters of one run.
   ///
@@ -35,11 +34,10 @@ public final class ResourceScenario {
   }
 
   /// Runs the scenario until it ends or finds a violation. The metrics of a failed run may be 0.
-  public ScenarioResult run() {
+  public RunResult run() {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("starts", 0);
     return Site.run(
-        NAME,
         settings.seed,
         settings.members,
         log,

@@ -8,8 +8,8 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;
@@ -84,15 +84,14 @@ final class Site {
   /// Runs a scenario, which ends at its first violation.
   ///
   /// @param figures the metrics for the result, which are read after the run
-  static ScenarioResult run(
-      String name,
+  static RunResult run(
       long seed,
       int programs,
       RunChoices log,
       Map<String, Object> figures,
       Simulated.Program main) {
     Trial trial = new Trial(seed, programs, FaultChoice.DRAWN, log, _ -> {});
-    return Simulated.attempt(trial, main).result(name, trial, figures);
+    return Simulated.result(trial, main).with(figures);
   }
 
   /// Picks a random rate for a clock, relative to virtual time.

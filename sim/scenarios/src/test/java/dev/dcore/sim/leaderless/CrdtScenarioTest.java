@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -98,7 +98,7 @@ class CrdtScenarioTest {
     assertTrue(result.secondsToConverge().stream().allMatch(each -> each < 0.5), result::toString);
   }
 
-  private static ScenarioResult run(long seed, int nodes, boolean swarm) {
+  private static RunResult run(long seed, int nodes, boolean swarm) {
     return new CrdtScenario(CrdtScenario.Settings.of(seed, nodes, swarm), RunChoices.plain()).run();
   }
 }

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 
 /// One run of workers with a backlog. [Zoo] reloads it for each mutant.
 public final class BusyWorkersRun extends ScenarioRun {
@@ -11,7 +11,7 @@ public final class BusyWorkersRun extends ScenarioRun {
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return FocusedRun.ofBusyWorkers(seed, log);
   }
 }

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.coordinators.CatalogueScenario;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 
 /// One run of agents with a service catalogue. [Zoo] reloads it for each mutant.
 public final class CatalogueRun extends ScenarioRun {
@@ -11,7 +11,7 @@ public final class CatalogueRun extends ScenarioRun {
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return new CatalogueScenario(CatalogueScenario.Settings.of(seed), log).run();
   }
 }

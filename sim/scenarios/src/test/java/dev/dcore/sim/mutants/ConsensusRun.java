@@ -2,8 +2,8 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.consensus.RaftScenario;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -43,7 +43,7 @@ public abstract class ConsensusRun extends ScenarioRun implements ShrunkRun.Watc
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return run(seed, NODES, log, _ -> {});
   }
 
@@ -53,7 +53,7 @@ public abstract class ConsensusRun extends ScenarioRun implements ShrunkRun.Watc
   }
 
   @Override
-  public ScenarioResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch) {
+  public RunResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch) {
     long settle = RaftScenario.Settings.of(seed, nodes).settleNanos();
     return new RaftScenario(
             new RaftScenario.Settings(seed, nodes, settle, FAULT_NANOS, 0, swarm), log)

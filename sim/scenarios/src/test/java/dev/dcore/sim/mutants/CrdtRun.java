@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.leaderless.CrdtScenario;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 
 /// One run of leaderless replicas. [Zoo] reloads it for each mutant.
 public final class CrdtRun extends ScenarioRun {
@@ -11,7 +11,7 @@ public final class CrdtRun extends ScenarioRun {
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return new CrdtScenario(CrdtScenario.Settings.of(seed, 5, true), log).run();
   }
 }

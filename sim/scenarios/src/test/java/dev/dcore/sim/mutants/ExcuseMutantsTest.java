@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class ExcuseMutantsTest {
     }
 
     @Override
-    ScenarioResult run(long seed, RunChoices log) {
+    RunResult run(long seed, RunChoices log) {
       return FocusedRun.ofResourcesAndChannels(seed, log);
     }
   }

@@ -2,8 +2,8 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.function.Consumer;
 
 /// One run of the membership scenario. [Zoo] reloads it for each mutant.
@@ -49,7 +49,7 @@ public abstract class MembershipRun extends ScenarioRun implements ShrunkRun.Wat
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return run(seed, nodes, log, _ -> {});
   }
 
@@ -59,7 +59,7 @@ public abstract class MembershipRun extends ScenarioRun implements ShrunkRun.Wat
   }
 
   @Override
-  public ScenarioResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch) {
+  public RunResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch) {
     MembershipScenario.Settings settings =
         swarm
             ? MembershipScenario.Settings.swarm(seed, nodes)

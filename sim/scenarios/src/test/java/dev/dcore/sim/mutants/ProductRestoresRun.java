@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 
 /// One run of the whole product in which the operator only restores backups. [Zoo] reloads it for
 /// each mutant.
@@ -12,7 +12,7 @@ public final class ProductRestoresRun extends ScenarioRun {
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return FocusedRun.ofRestores(seed, log);
   }
 }

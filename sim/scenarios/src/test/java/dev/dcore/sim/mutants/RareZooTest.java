@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.dcore.kernel.testing.ProjectRoot;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +26,7 @@ final class RareZooTest {
     }
 
     @Override
-    ScenarioResult run(long seed, RunChoices log) {
+    RunResult run(long seed, RunChoices log) {
       return new ConsensusRun.Swarm().run(seed, 5, log, _ -> {});
     }
   }

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.coordinators.ResourceScenario;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 
 /// One run of members that place resources. [Zoo] reloads it for each mutant.
 public final class ResourceRun extends ScenarioRun {
@@ -11,7 +11,7 @@ public final class ResourceRun extends ScenarioRun {
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return new ResourceScenario(ResourceScenario.Settings.of(seed), log).run();
   }
 }

@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.sim.overload.Slowness;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -17,7 +17,7 @@ abstract class ScenarioRun implements LongFunction<List<String>> {
     this.buggify = buggify;
   }
 
-  abstract ScenarioResult run(long seed, RunChoices log);
+  abstract RunResult run(long seed, RunChoices log);
 
   /// @return the violations
   @Override

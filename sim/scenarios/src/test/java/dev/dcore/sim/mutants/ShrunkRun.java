@@ -1,8 +1,8 @@
 package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.shrink.Attempt;
 import dev.dcore.sim.shrink.Shrink;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ public abstract class ShrunkRun implements LongFunction<List<String>> {
     /// The default cluster size.
     int nodes();
 
-    ScenarioResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch);
+    RunResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch);
   }
 
   private final Watched watched;
@@ -65,6 +65,7 @@ public abstract class ShrunkRun implements LongFunction<List<String>> {
               runs.incrementAndGet();
               return run.run(choices, watch);
             },
+            Runtime.getRuntime().availableProcessors(),
             () -> left.get() <= FEW ? 1 : runs.get() / RUNS_MAX,
             smaller -> left.set(smaller.surprises().size()));
     if (smallest == null) {

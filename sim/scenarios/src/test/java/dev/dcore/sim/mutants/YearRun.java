@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import dev.dcore.sim.product.Year;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 
 /// The short form of the [Year]: two months of five days. [ScaledTimers] reloads it.
 public final class YearRun extends ScenarioRun {
@@ -11,7 +11,7 @@ public final class YearRun extends ScenarioRun {
   }
 
   @Override
-  ScenarioResult run(long seed, RunChoices log) {
+  RunResult run(long seed, RunChoices log) {
     return Year.run(seed, log, 10, 2);
   }
 
@@ -22,7 +22,7 @@ public final class YearRun extends ScenarioRun {
     }
 
     @Override
-    ScenarioResult run(long seed, RunChoices log) {
+    RunResult run(long seed, RunChoices log) {
       int days = Integer.getInteger("dcore.year.days", 365);
       return Year.run(seed, log, days, Math.max(2, days / 30));
     }

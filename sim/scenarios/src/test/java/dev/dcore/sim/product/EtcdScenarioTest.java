@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.product.ProductScenario.Settings;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,7 @@ class EtcdScenarioTest {
 
   @Test
   void withAllFaultsEachActivitySucceedsAndWatchesGetEvents() {
-    ScenarioResult result = scenario(Settings.of(1, 3)).run();
+    RunResult result = scenario(Settings.of(1, 3)).run();
 
     assertEquals(List.of(), result.violations());
     Map<?, ?> work = assertInstanceOf(Map.class, result.figures().get("work"));

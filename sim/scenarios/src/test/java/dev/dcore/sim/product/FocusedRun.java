@@ -1,7 +1,7 @@
 package dev.dcore.sim.product;
 
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import java.util.function.Function;
 
@@ -10,19 +10,19 @@ import java.util.function.Function;
 public final class FocusedRun {
   private FocusedRun() {}
 
-  public static ScenarioResult ofQueues(long seed, RunChoices log) {
+  public static RunResult ofQueues(long seed, RunChoices log) {
     return run(seed, log, runState -> List.of(new Jobs(runState), new PulledJobs(runState)));
   }
 
-  public static ScenarioResult ofBusyWorkers(long seed, RunChoices log) {
+  public static RunResult ofBusyWorkers(long seed, RunChoices log) {
     return run(seed, log, runState -> List.of(new JobBursts(runState)));
   }
 
-  public static ScenarioResult ofPipelines(long seed, RunChoices log) {
+  public static RunResult ofPipelines(long seed, RunChoices log) {
     return run(seed, log, _ -> List.of(new Pipelines()));
   }
 
-  public static ScenarioResult ofTopics(long seed, RunChoices log) {
+  public static RunResult ofTopics(long seed, RunChoices log) {
     return run(
         seed,
         log,
@@ -32,28 +32,28 @@ public final class FocusedRun {
         });
   }
 
-  public static ScenarioResult ofAcknowledgedTopic(long seed, RunChoices log) {
+  public static RunResult ofAcknowledgedTopic(long seed, RunChoices log) {
     return run(seed, log, runState -> List.of(new AcknowledgedTopic(runState)));
   }
 
-  public static ScenarioResult ofResourcesAndChannels(long seed, RunChoices log) {
+  public static RunResult ofResourcesAndChannels(long seed, RunChoices log) {
     return run(seed, log, runState -> List.of(new Rooms(runState), new Channels(runState)));
   }
 
   /// Runs a swarm of workloads and faults in which the operator only performs restores.
-  public static ScenarioResult ofRestores(long seed, RunChoices log) {
+  public static RunResult ofRestores(long seed, RunChoices log) {
     return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), log)
         .run(_ -> {}, run -> run.only(Procedures.Procedure.RESTORE));
   }
 
   /// Runs a swarm on a cluster of this size, in which five members have a replica.
-  public static ScenarioResult ofMembers(long seed, int members) {
+  public static RunResult ofMembers(long seed, int members) {
     return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), RunChoices.plain())
         .run(_ -> {}, run -> run.enlarge(members));
   }
 
   /// Runs only the final phase of a slow run, without workloads and other faults.
-  public static ScenarioResult ofSlowFailover(long seed, RunChoices log) {
+  public static RunResult ofSlowFailover(long seed, RunChoices log) {
     return new ProductScenario(new ProductScenario.Settings(seed, 3, 0, 0, true), log)
         .run(
             _ -> {},
@@ -63,7 +63,7 @@ public final class FocusedRun {
             });
   }
 
-  private static ScenarioResult run(
+  private static RunResult run(
       long seed, RunChoices log, Function<RunState, List<FeatureWorkload>> workloads) {
     return new ProductScenario(ProductScenario.Settings.of(seed, 3), log)
         .run(_ -> {}, run -> run.only(workloads));

@@ -9,10 +9,10 @@ import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Faults;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class FullDisks implements Observer {
   /// Runs the scenario, which must pass, and returns how many writes were refused.
   static Map<String, Integer> run(ProductScenario scenario) {
     List<Simulation> ran = new ArrayList<>();
-    ScenarioResult result =
+    RunResult result =
         scenario.run(
             simulation -> {
               ran.add(simulation);

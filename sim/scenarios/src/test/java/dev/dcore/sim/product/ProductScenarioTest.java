@@ -9,8 +9,8 @@ import dev.dcore.sim.Campaign;
 import dev.dcore.sim.product.ProductScenario.Settings;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class ProductScenarioTest {
         };
     Settings settings = new Settings(1, 3, Duration.ofSeconds(8).toNanos(), 0, false);
 
-    ScenarioResult result =
+    RunResult result =
         new ProductScenario(settings, RunChoices.plain())
             .withPreemption()
             .run(simulation -> simulation.observe(Observer.both(simulation.observer(), notes)));
@@ -64,7 +64,7 @@ class ProductScenarioTest {
         // joined.
       })
   void aSeedThatHasFailedPasses(long seed) {
-    ScenarioResult result = swarm(seed).run();
+    RunResult result = swarm(seed).run();
 
     assertEquals(List.of(), result.violations());
     Map<?, ?> faults = assertInstanceOf(Map.class, result.figures().get("faults"));

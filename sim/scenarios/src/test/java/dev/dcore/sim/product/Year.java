@@ -10,8 +10,8 @@ import dev.dcore.sim.machines.World;
 import dev.dcore.sim.product.Fleet.Role;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /// Daily deployments without an operator, under the [Business] of an application.
 ///
@@ -71,13 +70,12 @@ public final class Year {
   }
 
   /// Runs the scenario, and prints each month's footprint.
-  public static ScenarioResult run(long seed, RunChoices log, int days, int months) {
+  public static RunResult run(long seed, RunChoices log, int days, int months) {
     Trial trial = new Trial(seed, AGENTS, FaultChoice.DRAWN, log, _ -> {});
     List<Footprint> footprints = new ArrayList<>();
-    Simulated.Outcome outcome =
-        Simulated.attempt(trial, () -> new Year().run(days, months, footprints));
+    RunResult result = Simulated.result(trial, () -> new Year().run(days, months, footprints));
     footprints.forEach(System.out::println);
-    return outcome.result("year", trial, Map.of());
+    return result;
   }
 
   private void run(int days, int months, List<Footprint> footprints) throws Exception {

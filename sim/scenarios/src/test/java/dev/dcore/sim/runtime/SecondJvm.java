@@ -4,6 +4,7 @@ import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.consensus.RaftScenario;
 import dev.dcore.sim.product.ProductScenario;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,7 +44,7 @@ final class SecondJvm {
         settings.seed(), new ProductScenario(settings, RunChoices.plain()).withPreemption().run());
   }
 
-  private static String line(long seed, ScenarioResult result) {
-    return result.scenario() + " seed " + seed + " " + result.traceHash() + " " + result.events();
+  private static String line(long seed, RunResult result) {
+    return "seed " + seed + " " + result.traceHash() + " " + result.events();
   }
 }

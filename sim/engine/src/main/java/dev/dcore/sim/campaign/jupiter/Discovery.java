@@ -20,11 +20,8 @@ final class Discovery {
 
   /// Adds the tests that have [SimulatedTest] to the root, and returns it.
   static TestDescriptor ofAnnotated(EngineDiscoveryRequest request, TestDescriptor root) {
-    Optional<TestDescriptor> all = askJupiter(request, root);
-    if (all.isPresent()) {
-      SoakTag.warnIfExcluded(request, all.get());
-      TestNode.copy(all.get(), root, Discovery::claimIfAnnotated);
-    }
+    askJupiter(request, root)
+        .ifPresent(all -> TestNode.copy(all, root, Discovery::claimIfAnnotated));
     return root;
   }
 

@@ -6,6 +6,7 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.machines.TestProcess;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
@@ -75,13 +76,15 @@ record TestProgram(
     if (test.getUniqueIdObject().equals(id)
         && !World.maskIdentities(test.getDisplayName()).equals(World.maskIdentities(displayName))) {
       World world = World.current();
-      world.warnInLines(
-          "the arguments of this test differ between seeds, so it may report the failure of other"
-              + " arguments: sort them\n  seed %s runs %s in place of %s"
-                  .formatted(
-                      world.simulation().seed(),
-                      ShownText.of(test.getDisplayName()),
-                      ShownText.of(displayName)));
+      world.warn(
+          new Caveat(
+              "the arguments of this test differ between seeds, so it may report the failure of other"
+                  + " arguments: sort them\n  seed %s runs %s in place of %s"
+                      .formatted(
+                          world.simulation().seed(),
+                          ShownText.of(test.getDisplayName()),
+                          ShownText.of(displayName)),
+              Caveat.Kind.GAP));
     }
   }
 

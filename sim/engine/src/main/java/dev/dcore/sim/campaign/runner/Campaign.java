@@ -1,11 +1,11 @@
 package dev.dcore.sim.campaign.runner;
 
-import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.campaign.seeds.FinalReport;
 import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.ReuseGuard;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +14,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A *campaign* of `dcore sim run` or of a test: runs a [Target] with many seeds, and then replays
-/// the runs that the report shows. An instance can be used once.
+/// A *campaign* of `dcore sim` or of a test: runs a [Target] with many seeds, and then replays the
+/// runs that the report shows. An instance can be used once.
 ///
 /// For speed, runs reuse the classes of earlier runs. [ReuseGuard] repeats suspicious runs on
 /// freshly loaded classes, in case static state has leaked.
@@ -31,6 +32,9 @@ public final class Campaign {
   /// How many extra times a run is repeated if the target uses a source of nondeterminism, such as
   /// a real clock. A single repetition might give the same result by chance.
   private static final int REPETITIONS = 5;
+
+  /// A time budget ends early after this many failures, since a method can fail in microseconds.
+  private static final int TIMED_FAILURES_MAX = 10_000;
 
   /// The tests of a JVM share their loaded classes, so they share the guard's sample too.
   private static final AtomicLong PASSES_OF_TESTS = new AtomicLong();
@@ -46,6 +50,8 @@ public final class Campaign {
   // down.
   private final Findings findings;
   private @Nullable RunResult firstRun;
+  private long failedRuns;
+  private Consumer<RunResult> listener = _ -> {};
 
   /// Describes where two runs of the same seed diverged under `--verify`. If that happened for
   /// several seeds, it describes the lowest one.
@@ -54,16 +60,32 @@ public final class Campaign {
   /// @param origin the JDK and class path to name in replay commands, or null. Only a failure asks
   ///   for it
   public Campaign(TargetPlan plan, SeedRunner.Scope scope, @Nullable Supplier<Origin> origin) {
+    this(plan, scope, origin, true);
+  }
+
+  Campaign(
+      TargetPlan plan,
+      SeedRunner.Scope scope,
+      @Nullable Supplier<Origin> origin,
+      boolean showsProgress) {
     this.plan = plan;
     this.scope = scope;
     this.origin = origin;
     this.guard =
-        plan.dialect() == Dialect.COMMAND
-            ? new ReuseGuard("--no-reuse", this::warn)
-            : new ReuseGuard("-D" + Reuse.PROPERTY + "=false", this::warn, PASSES_OF_TESTS);
-    this.runner = new SeedRunner(scope);
+        new ReuseGuard(
+            plan.dialect().either("--no-reuse", "-D" + Reuse.PROPERTY + "=false"),
+            this::warn,
+            plan.dialect() == Dialect.JUNIT && plan.target().isIsolated()
+                ? PASSES_OF_TESTS
+                : new AtomicLong());
+    this.runner = new SeedRunner(scope, showsProgress);
     this.findings = new Findings(Findings.Subject.of(plan));
     findings.limitTo(scope);
+  }
+
+  /// Sets who receives the result of each seed, once. Calls do not overlap.
+  public synchronized void onResult(Consumer<RunResult> next) {
+    listener = next;
   }
 
   /// Runs the campaign. It ends early if a run does not finish and has to be stopped.
@@ -96,9 +118,12 @@ public final class Campaign {
   }
 
   /// Returns the result from freshly loaded classes, because that is what a user who replays the
-  /// seed will see. Also records the seed if the program proved nondeterministic.
+  /// seed will see. Also records the seed if the program proved nondeterministic. If the target has
+  /// side effects, the first result counts unless state is proven to leak.
   private <T> T freshResult(long seed, ReuseGuard.Checked<T> checked) {
-    if (checked.cause() == ReuseGuard.Cause.PROGRAM) {
+    if (!plan.target().isIsolated()) {
+      return checked.result();
+    } else if (checked.cause() == ReuseGuard.Cause.PROGRAM) {
       nondeterministicSeeds.add(seed);
     }
     return checked.fresh();
@@ -136,7 +161,8 @@ public final class Campaign {
   }
 
   private static ReuseGuard.Verdict verdict(RunResult run) {
-    return new ReuseGuard.Verdict(run.why(), run.timedOut() || FinalReport.isInterrupted());
+    return new ReuseGuard.Verdict(
+        run.passed() ? null : run.failure(), run.timedOut() || FinalReport.isInterrupted());
   }
 
   private synchronized void warn(String warning) {
@@ -159,23 +185,20 @@ public final class Campaign {
       return false;
     }
     findings.add(run);
+    listener.accept(run);
     firstRun = run.seed() == findings.totals().firstSeed() ? run : firstRun;
     if (!run.passed()) {
-      // A failure has two examples. The first appears in the JSON output, and its replay command
-      // omits `--origin` to stay compatible with earlier releases.
-      String replayWithoutOrigin = plan.replay(run.seed());
       String replay =
-          origin == null
-              ? replayWithoutOrigin
-              : replayWithoutOrigin + " " + plan.dialect().option("origin", origin.get());
-      findings.add(
-          new Findings.Failure(
-              new Findings.Example(run, replayWithoutOrigin),
-              new Findings.Example(run, replay),
-              new TreeSet<>(List.of(run.seed()))));
+          plan.replay(run.seed())
+              + (origin == null ? "" : " " + plan.dialect().option("origin", origin.get()));
+      Findings.Example example = new Findings.Example(run, replay);
+      findings.add(new Findings.Failure(example, example, new TreeSet<>(List.of(run.seed()))));
       runner.onFailure(run.seed(), run.failure(), replay);
+      failedRuns++;
     }
-    return !run.timedOut() && !(scope.failFast() && !nondeterministicSeeds.isEmpty());
+    return !run.timedOut()
+        && !(scope.failFast() && !nondeterministicSeeds.isEmpty())
+        && (scope.time() == null || plan.target().isIsolated() || failedRuns < TIMED_FAILURES_MAX);
   }
 
   private synchronized void recordDifference(String description) {
@@ -190,12 +213,16 @@ public final class Campaign {
     List<ShownRun> shown = new ArrayList<>();
     int repetitions = plan.target().mayBeNondeterministic() ? REPETITIONS : 0;
     for (RunResult run : runs.isEmpty() && firstRun != null ? List.of(firstRun) : runs) {
-      ShownRun rerun = show(run, runLimit);
+      ShownRun rerun =
+          plan.target().mayRepeat(plan, run) ? show(run, runLimit) : new ShownRun(run, null);
       boolean same = checkSameResult(run, rerun.run());
       for (int i = 0; same && i < repetitions; i++) {
         same = checkSameResult(run, runLimit.run(plan.trial(run.seed())));
       }
-      if (!rerun.run().passed() || scope.isSingleSeed()) {
+      if (!run.passed() && rerun.run().passed()) {
+        shown.add(new ShownRun(run, null));
+      } else if (!rerun.run().passed()
+          || (scope.isSingleSeed() && plan.target().mayRepeat(plan, run))) {
         shown.add(rerun);
       }
     }
@@ -224,11 +251,10 @@ public final class Campaign {
     return findings.failures().stream().map(each -> each.shortest().run()).toList();
   }
 
-  /// Returns why the first seed was skipped, if all seeds were.
-  synchronized Optional<String> whyAllSkipped() {
+  /// Returns the first seed's run, if all seeds were skipped.
+  synchronized Optional<RunResult> skippedRun() {
     return Optional.ofNullable(firstRun)
-        .filter(_ -> findings.totals().skipped() == findings.totals().runs())
-        .map(run -> Reasons.headline(run.details()));
+        .filter(_ -> findings.totals().skipped() == findings.totals().runs());
   }
 
   /// Summarizes the finished runs during JVM shutdown, when there is no time to replay any.

@@ -7,6 +7,7 @@ import dev.dcore.sim.monitoring.events.Content;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

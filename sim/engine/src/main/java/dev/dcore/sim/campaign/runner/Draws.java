@@ -1,26 +1,24 @@
 package dev.dcore.sim.campaign.runner;
 
-import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.RunChoices;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Holds the `--only` and `--forks` options, which override the random draws of a simulated run. A
-/// *draw* is one random decision of the simulator. Normally the seed alone determines every draw.
+/// Holds the `--only` option, which overrides the random draws of a simulated run. A *draw* is one
+/// random decision of the simulator. Normally the seed alone determines every draw.
 ///
 /// @param only the labels of the draws that stay random, or null if all do. Every other draw takes
 ///   the value that causes no fault.
-/// @param forks the virtual times at which the random number generators are reseeded
-public record Draws(@Nullable List<String> only, Forks forks) {
+public record Draws(@Nullable List<String> only) {
   /// The default, which overrides nothing, so that the seed determines every draw.
-  public static final Draws ALL = new Draws(null, Forks.NONE);
+  public static final Draws ALL = new Draws(null);
 
   private static final String NONE = "none";
 
   /// Returns a new [RunChoices] that applies these overrides to one run.
   public RunChoices newChoices() {
-    return (only == null ? RunChoices.plain() : RunChoices.only(only)).forked(forks);
+    return only == null ? RunChoices.plain() : RunChoices.only(only);
   }
 
   /// Parses the value of `--only`. A label without a slash inherits the previous label's prefix:
@@ -50,14 +48,7 @@ public record Draws(@Nullable List<String> only, Forks forks) {
 
   /// Returns the options that reproduce these draws.
   public List<String> options(Dialect dialect) {
-    List<String> options = new ArrayList<>();
-    if (!forks.isEmpty()) {
-      options.add(dialect.option("forks", forks));
-    }
-    if (only != null) {
-      options.add(dialect.option("only", text(only)));
-    }
-    return options;
+    return only == null ? List.of() : List.of(dialect.option("only", text(only)));
   }
 
   private static String text(List<String> only) {

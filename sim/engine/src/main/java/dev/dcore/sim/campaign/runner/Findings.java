@@ -6,13 +6,16 @@ import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
-import dev.dcore.sim.check.calls.Recorder;
+import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.monitoring.events.RunNotes;
 import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -63,6 +66,14 @@ public final class Findings {
   /// @param fatal whether it fails the campaign
   public record Warning(String text, boolean fatal) {}
 
+  /// A warning, and the runs that gave it.
+  public record RunWarning(Caveat caveat, long runs, long firstSeed) {
+    private RunWarning merge(RunWarning other) {
+      RunWarning first = firstSeed <= other.firstSeed ? this : other;
+      return new RunWarning(first.caveat, runs + other.runs, first.firstSeed);
+    }
+  }
+
   /// A failed run, and the command that replays it.
   public record Example(RunResult run, String replay) {}
 
@@ -106,13 +117,14 @@ public final class Findings {
 
   private final Evidence evidence = new Evidence();
 
-  private final SortedSet<String> runWarnings =
-      new TreeSet<>(Comparator.comparing(Warnings::subject));
+  private final Map<String, RunWarning> runWarnings = new TreeMap<>();
+  private final SortedSet<String> checkedPackages = new TreeSet<>();
   private final SortedSet<String> exemptions = new TreeSet<>();
   private final Map<String, Failure> failures = new TreeMap<>();
   private final Map<String, Restarts> restarts = new LinkedHashMap<>();
 
   private Totals totals = Totals.NONE;
+  private boolean hasThreads;
   private boolean hasMachines;
   private @Nullable String nondeterminism;
   private boolean incomplete;
@@ -132,12 +144,26 @@ public final class Findings {
   /// Counts a run. If the run failed, the caller must also add a [Failure] with its replay command.
   public void add(RunResult run) {
     add(Totals.of(run));
-    hasMachines |= run.hasMachines();
-    addEvents(run.faults(), run.evidence());
-    runWarnings.addAll(run.warnings());
-    exemptions.addAll(run.exemptions());
-    run.applicationFailures()
+    RunNotes notes = run.notes();
+    add(notes);
+    notes.warnings().forEach(each -> add(new RunWarning(each, 1, run.seed())));
+    notes
+        .applicationFailures()
         .forEach(why -> add(new Restarts(why, 1, new TreeSet<>(List.of(run.seed())))));
+  }
+
+  /// Adds those notes that do not name their seeds, which excludes warnings and errors.
+  public void add(RunNotes notes) {
+    hasThreads |= notes.hasThreads();
+    hasMachines |= notes.hasMachines();
+    notes.faults().forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
+    evidence.add(notes.evidence());
+    exemptions.addAll(notes.exemptions());
+    checkedPackages.addAll(notes.checkedPackages());
+  }
+
+  public void add(RunWarning warning) {
+    runWarnings.merge(Warnings.subject(warning.caveat.name()), warning, RunWarning::merge);
   }
 
   public void add(Totals more) {
@@ -155,27 +181,26 @@ public final class Findings {
   /// Adds the runs of another shard, whose findings must not be used afterwards.
   public void add(Findings other) {
     add(other.totals);
-    hasMachines |= other.hasMachines;
-    addEvents(other.faults, other.evidence);
-    runWarnings.addAll(other.runWarnings);
-    exemptions.addAll(other.exemptions);
+    add(
+        new RunNotes(
+            other.hasThreads,
+            other.hasMachines,
+            other.faults,
+            other.evidence,
+            List.of(),
+            other.exemptions(),
+            other.checkedPackages(),
+            List.of()));
+    other.runWarnings.values().forEach(this::add);
     other.failures.values().forEach(this::add);
     other.restarts.values().forEach(this::add);
     nondeterminism = nondeterminism == null ? other.nondeterminism : nondeterminism;
     incomplete |= other.incomplete;
   }
 
-  public void addEvents(Map<FaultKind, Integer> faultCounts, Evidence more) {
-    faultCounts.forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
-    evidence.add(more);
-  }
-
+  /// Adds a warning about the whole campaign.
   public void addWarning(String text) {
-    runWarnings.add(text);
-  }
-
-  public void addExemption(String gap) {
-    exemptions.add(gap);
+    add(new RunWarning(new Caveat(text, Caveat.Kind.GAP), 0, 0));
   }
 
   /// Records how two runs of one seed differed. Only the first such description is kept.
@@ -204,9 +229,28 @@ public final class Findings {
     return evidence;
   }
 
-  /// Returns the warnings of individual runs, each once.
-  public List<String> runWarnings() {
-    return runWarnings.stream().filter(each -> !Recorder.isRefuted(each, evidence)).toList();
+  /// Returns the warnings of individual runs, each once, unless another run has made them obsolete.
+  public List<RunWarning> runWarnings() {
+    return runWarnings.values().stream()
+        .filter(
+            it ->
+                it.caveat.unless() == null
+                    || !evidence.reached().getOrDefault(it.caveat.unless(), false))
+        .toList();
+  }
+
+  public List<String> checkedPackages() {
+    return List.copyOf(checkedPackages);
+  }
+
+  /// Whether the runs are those of a program. Only its runs show that of a `@Seeds` method.
+  public boolean isProgram() {
+    return subject.isProgram() && (hasThreads || subject.dialect == Dialect.COMMAND);
+  }
+
+  /// Whether there is anything to say about faults. A `@Seeds` method need not simulate.
+  boolean hasSimulated() {
+    return hasThreads || hasMachines || subject.dialect == Dialect.COMMAND;
   }
 
   /// Returns what the runs did not explore because they met exempt classes.
@@ -259,7 +303,7 @@ public final class Findings {
           : Optional.empty();
     }
     List<String> unreached = new Gaps(this).unreached();
-    return unreached.isEmpty() || isSingleSeed || !subject.isProgram()
+    return unreached.isEmpty() || isSingleSeed || !isProgram()
         ? Optional.empty()
         : Optional.of(
             "no seed reached \""
@@ -280,8 +324,22 @@ public final class Findings {
   public List<Warning> warnings() {
     return Stream.concat(
             new Gaps(this).warnings().stream(),
-            runWarnings().stream().map(text -> new Warning(text, false)))
+            runWarnings().stream().map(it -> new Warning(text(it), false)))
         .toList();
+  }
+
+  /// A warning about a weak run must not discredit the other runs.
+  String text(RunWarning warning) {
+    String text = warning.caveat.name();
+    return warning.caveat.kind() == Caveat.Kind.WEAK_RUN && warning.runs < totals.runs()
+        ? String.format(
+            Locale.ROOT,
+            "in %,d of %,d runs, first with seed %d, %s",
+            warning.runs,
+            totals.runs(),
+            warning.firstSeed,
+            text)
+        : text;
   }
 
   /// Prints the non-fatal warnings. The fatal ones are part of the report: see

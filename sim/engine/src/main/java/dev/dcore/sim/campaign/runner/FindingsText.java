@@ -2,6 +2,7 @@ package dev.dcore.sim.campaign.runner;
 
 import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,10 +38,12 @@ public final class FindingsText {
       text.append(tally());
     }
     text.append(String.format(Locale.ROOT, ", in %.1f s\n", wallSeconds));
-    text.append("  faults: ").append(counts(findings.faults())).append('\n');
+    if (findings.hasSimulated()) {
+      text.append("  faults: ").append(counts(findings.faults())).append('\n');
+    }
     text.append(Restarts.text(findings.restarts(), totals.runs(), findings.subject().dialect()));
     if (totals.verified() > 0 && findings.nondeterminism() == null) {
-      String compared = findings.subject().isProgram() ? "events, contents and output" : "events";
+      String compared = findings.isProgram() ? "events, contents and output" : "events";
       text.append("  verified: ").append(Plural.of(totals.verified(), "seed"));
       text.append(" ran twice, with the same ").append(compared).append('\n');
     }
@@ -88,7 +91,7 @@ public final class FindingsText {
   }
 
   /// Formats [Findings#whyVacuous], or returns an empty string.
-  public String vacuity() {
+  private String vacuity() {
     return findings.whyVacuous().map(why -> "\nInconclusive, because " + why + "\n").orElse("");
   }
 
@@ -97,9 +100,11 @@ public final class FindingsText {
     StringBuilder text = new StringBuilder("\n");
     text.append(run.passed() ? "" : run.failure() + "\n").append(run.details().indent(2));
     String eventsIntro = events.isEmpty() ? "" : ", and before that:";
-    text.append(
-        String.format(
-            Locale.ROOT, "  seed %d, at %.3f s%s\n", run.seed(), run.seconds(), eventsIntro));
+    String time =
+        run.nanos() == 0 && !run.hasSimulated()
+            ? ""
+            : String.format(Locale.ROOT, ", at %.3f s", run.seconds());
+    text.append("  seed " + run.seed() + time + eventsIntro + "\n");
     events.forEach(line -> text.append("  ").append(line).append('\n'));
     return text.toString();
   }

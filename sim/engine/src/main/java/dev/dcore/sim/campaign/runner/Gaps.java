@@ -2,9 +2,9 @@ package dev.dcore.sim.campaign.runner;
 
 import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.monitoring.evidence.EvidenceText;
 import dev.dcore.sim.runtime.Preemption;
-import dev.dcore.sim.threads.races.Race;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class Gaps {
     }
     if (findings.faults().isEmpty()) {
       String advice =
-          findings.subject().isProgram()
+          findings.isProgram()
               ? "start processes with Simulated.machine or nodes with LocalCluster.start, and let time pass before the faults are healed"
               : "call runWithFaults";
       return Optional.of(
@@ -113,7 +113,7 @@ public final class Gaps {
   /// is empty for a protocol.
   public List<String> unexplored() {
     List<String> gaps = new ArrayList<>();
-    if (!findings.subject().isProgram()) {
+    if (!findings.isProgram()) {
       return gaps;
     }
     gaps.addAll(untriedFaults());
@@ -128,14 +128,14 @@ public final class Gaps {
     String finer = preemption == Preemption.SYNCHRONIZATION ? "add --preempt fields" : "";
     gaps.addAll(uncheckedRaces(dialect.either(finer, "")));
     gaps.add("weak memory");
-    findings.exemptions().stream()
-        .filter(it -> !it.startsWith(Race.UNCHECKED_PREFIX))
-        .forEach(gaps::add);
+    gaps.addAll(findings.exemptions());
     if (totals.skipped() > 0) {
       gaps.add(Plural.of(totals.skipped(), "skipped run"));
     }
     long caveats =
-        findings.runWarnings().stream().filter(it -> !it.startsWith(Race.TITLE_PREFIX)).count();
+        findings.runWarnings().stream()
+            .filter(it -> it.caveat().kind() != Caveat.Kind.RACE)
+            .count();
     if (caveats > 0) {
       gaps.add("the gaps named in " + Plural.of(caveats, "warning"));
     }
@@ -146,16 +146,12 @@ public final class Gaps {
   ///
   /// @param option advice on finding such races by preemption, or an empty string
   private List<String> uncheckedRaces(String option) {
-    List<String> checked =
-        findings.exemptions().stream()
-            .filter(each -> each.startsWith(Race.UNCHECKED_PREFIX))
-            .map(each -> each.substring(Race.UNCHECKED_PREFIX.length()))
-            .toList();
+    List<String> checked = findings.checkedPackages();
     if (checked.isEmpty()) {
       return List.of("data races" + (option.isEmpty() ? "" : " (" + option + ")"));
     }
     return List.of(
-        Race.UNCHECKED_PREFIX
+        "data races outside "
             + String.join(", ", checked)
             + " (set dcore.races.packages"
             + (option.isEmpty() ? ")" : ", or " + option + ")"),
@@ -165,8 +161,7 @@ public final class Gaps {
   /// Returns the report lines that list what the runs did and did not cover.
   public String text() {
     StringBuilder text =
-        new StringBuilder(
-            findings.subject().isProgram() ? EvidenceText.of(findings.evidence()) : "");
+        new StringBuilder(findings.isProgram() ? EvidenceText.of(findings.evidence()) : "");
     unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
     if (!unexplored().isEmpty()) {
       text.append("  not explored: ").append(String.join("; ", unexplored())).append('\n');

@@ -8,6 +8,7 @@ import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -77,11 +78,6 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
         .run();
   }
 
-  @Override
-  public boolean mayBeNondeterministic() {
-    return false; // Reports no known source of nondeterminism.
-  }
-
   /// Explains why two runs of one seed differed, by running the seed twice more.
   /// `observedDifference` describes where the original runs diverged, or is null if that is
   /// unknown.
@@ -112,7 +108,7 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
     private final Trial trial;
     private final Preemption preemption;
     private final MeetingRun meeting;
-    private final RunNotes notes = new RunNotes();
+    private volatile @Nullable Simulation simulation;
     private volatile Thread worker = Thread.currentThread();
     private volatile boolean finished;
     private long checks;
@@ -138,9 +134,8 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
               trial.choices(),
               trial.watch().andThen(this::begin));
       try {
-        Supplier<Simulated.Outcome> attempt = () -> Simulated.attempt(watched, program());
-        Simulated.Outcome outcome = reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
-        return notes.result(trial.seed(), outcome);
+        Supplier<RunResult> attempt = () -> Simulated.result(watched, program());
+        return reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
       } finally {
         finished = true;
       }
@@ -151,9 +146,9 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
       return new Prepared(() -> meeting.attach(() -> Delegating.originOf(main)), main);
     }
 
-    private void begin(Simulation simulation) {
+    private void begin(Simulation started) {
       worker = Thread.currentThread();
-      notes.watch(simulation);
+      simulation = started;
     }
 
     // Called from the user's instrumented code. It records that the code is running, and aborts it
@@ -172,7 +167,8 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
 
     @Override
     public long virtualNanos() {
-      return notes.virtualNanos();
+      Simulation started = simulation;
+      return started == null ? 0 : started.queue().nowNanos();
     }
 
     /// Returns whether the simulator, and not the program, is to blame if virtual time has stalled.

@@ -2,15 +2,17 @@ package dev.dcore.sim.campaign.runner;
 
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.sim.base.Debugger;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.campaign.seeds.Progress;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,8 +39,7 @@ public final class RunLimit implements AutoCloseable {
   private static final Pattern LINE = Pattern.compile("\\S+\\.java:\\d+");
 
   private final Function<StackTraceElement[], String> lineOf;
-  private final Dialect dialect;
-  private final BiFunction<Trial, Function<Target.Running, RunResult>, RunResult> runSeed;
+  private final @Nullable TargetPlan plan;
   private final Duration timeout;
   private final Duration stallTimeout;
   private final List<WatchedRun> running = new ArrayList<>();
@@ -59,23 +60,16 @@ public final class RunLimit implements AutoCloseable {
   ///
   /// @param stallTimeout how much wall-clock time may pass without virtual time advancing
   public RunLimit(TargetPlan plan, Duration timeout, Duration stallTimeout) {
-    this(
-        plan.target()::line,
-        plan.dialect(),
-        (trial, limit) -> plan.target().run(trial, plan.preemption(), limit),
-        timeout,
-        stallTimeout);
+    this(plan.target()::line, plan, timeout, stallTimeout);
   }
 
   private RunLimit(
       Function<StackTraceElement[], String> lineOf,
-      Dialect dialect,
-      BiFunction<Trial, Function<Target.Running, RunResult>, RunResult> runSeed,
+      @Nullable TargetPlan plan,
       Duration timeout,
       Duration stallTimeout) {
     this.lineOf = lineOf;
-    this.dialect = dialect;
-    this.runSeed = runSeed;
+    this.plan = plan;
     this.stallTimeout = stallTimeout;
     this.timeout = timeout;
     thread.start();
@@ -131,7 +125,14 @@ public final class RunLimit implements AutoCloseable {
   ///
   /// @throws IllegalStateException if the watchdog has died
   public RunResult run(Trial trial) {
-    return runSeed.apply(trial, run -> watch("seed " + trial.seed(), run));
+    return run(Objects.requireNonNull(plan), trial);
+  }
+
+  /// Like [#run(Trial)], for a variant of the plan.
+  RunResult run(TargetPlan variant, Trial trial) {
+    return variant
+        .target()
+        .run(trial, variant.preemption(), run -> watch("seed " + trial.seed(), run));
   }
 
   /// Like [#run], for a single run that is already prepared.
@@ -142,8 +143,7 @@ public final class RunLimit implements AutoCloseable {
       Target.Running run,
       Duration timeout,
       Duration stallTimeout) {
-    try (RunLimit limit =
-        new RunLimit(lineOf, Dialect.COMMAND, (_, it) -> it.apply(run), timeout, stallTimeout)) {
+    try (RunLimit limit = new RunLimit(lineOf, null, timeout, stallTimeout)) {
       return limit.watch("a run", run);
     }
   }
@@ -172,7 +172,8 @@ public final class RunLimit implements AutoCloseable {
     Matcher lineInMessage = LINE.matcher(result.violation());
     String line =
         watched.line == null && lineInMessage.lookingAt() ? lineInMessage.group() : watched.line;
-    return result.stopped((line == null ? "" : line + ": ") + watched.stopReason);
+    return result.failed(
+        Ending.STOPPED, (line == null ? "" : line + ": ") + watched.stopReason, result.details());
   }
 
   private void requireAlive() {
@@ -229,7 +230,7 @@ public final class RunLimit implements AutoCloseable {
                 : "the run takes longer than "
                     + TypedSpan.text(timeout.toMillis())
                     + ": simulate less time, or raise "
-                    + dialect.option("timeout");
+                    + (plan == null ? Dialect.COMMAND : plan.dialect()).option("timeout");
       }
       watched.thread.interrupt();
     } else if (!Debugger.isEnabled()) {

@@ -1,6 +1,7 @@
 package dev.dcore.sim.campaign.runner;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.explain.cause.Phrases;
 import dev.dcore.sim.explain.spans.Explanation;
 import dev.dcore.sim.explain.spans.ExplanationJson;
@@ -11,7 +12,7 @@ import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.picture.RunText;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.threads.races.Race;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -165,7 +166,7 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
   /// A race's cause is its two accesses. The rows would blame the preemptions, which it does not
   /// need.
   private boolean showsRows() {
-    return isExplained() && !run.timedOut() && !run.violation().startsWith(Race.TITLE_PREFIX);
+    return isExplained() && !run.timedOut() && run.ending() != Ending.RACE;
   }
 
   private static String indented(List<String> lines) {
@@ -193,7 +194,7 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     String replay = plan.replay(run.seed());
     Explanation explanation = observers == null ? Explanation.NONE : observers.story.explanation();
     return switch (format) {
-      case HTML -> page().html(title, replay);
+      case HTML -> page().html(title, replay, run.picture());
       case TXT ->
           ShownText.lines(
               title

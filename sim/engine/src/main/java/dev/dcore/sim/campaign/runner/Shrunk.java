@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// @param plan the settings that replay the reduced run
 /// @param originalSurprises the number of surprises in the original run
 /// @param timedOut whether shrinking reached its time limit
-public record Shrunk<P extends Plan<P>>(
-    P plan, long seed, int originalSurprises, Attempt smallest, boolean timedOut) {
+public record Shrunk(
+    TargetPlan plan, long seed, int originalSurprises, Attempt smallest, boolean timedOut) {
   /// The time limit for shrinking, which usually takes a few seconds.
   private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
@@ -53,8 +53,12 @@ public record Shrunk<P extends Plan<P>>(
   ///   slow
   /// @param runForPlan a function that returns the seed's run for a given plan
   /// @return the reduced run, or null if the original run passes
-  public static <P extends Plan<P>> @Nullable Shrunk<P> of(
-      P plan, long seed, int jobs, @Nullable Duration budget, Function<P, Attempt.Run> runForPlan) {
+  public static @Nullable Shrunk of(
+      TargetPlan plan,
+      long seed,
+      int jobs,
+      @Nullable Duration budget,
+      Function<TargetPlan, Attempt.Run> runForPlan) {
     Progress progress = new Progress();
     long startNanos = System.nanoTime();
     long limitNanos = (budget == null ? TIME_LIMIT : budget).toNanos();
@@ -83,20 +87,21 @@ public record Shrunk<P extends Plan<P>>(
     }
     int originalSurprises = sizes.getFirst();
     boolean timedOut = budgetFractionUsed.getAsDouble() >= 1;
-    for (P shorter : plan.shorter()) {
+    for (Target target : plan.target().shorter()) {
+      TargetPlan shorter = plan.with(target);
       boolean hasTime = System.nanoTime() - startNanos < limitNanos;
       Attempt rerun = hasTime ? smallest.again(runForPlan.apply(shorter)) : null;
       if (rerun != null) {
-        return new Shrunk<>(
+        return new Shrunk(
             shorter.withOnly(rerun.surprises()), seed, originalSurprises, rerun, timedOut);
       }
     }
-    return new Shrunk<>(
+    return new Shrunk(
         plan.withOnly(smallest.surprises()), seed, originalSurprises, smallest, timedOut);
   }
 
   /// Shrinks just enough to explain a failure, one run at a time. Returns null if the run passes.
-  static <P extends Plan<P>> @Nullable Shrunk<P> briefly(P plan, long seed, Attempt.Run run) {
+  static @Nullable Shrunk briefly(TargetPlan plan, long seed, Attempt.Run run) {
     long startNanos = System.nanoTime();
     AtomicInteger runs = new AtomicInteger();
     Progress progress = new Progress();
@@ -120,7 +125,7 @@ public record Shrunk<P extends Plan<P>>(
     progress.clear();
     return smallest == null
         ? null
-        : new Shrunk<>(
+        : new Shrunk(
             plan.withOnly(smallest.surprises()),
             seed,
             sizes.getFirst(),

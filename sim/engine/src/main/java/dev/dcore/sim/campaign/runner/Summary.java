@@ -5,6 +5,8 @@ import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.campaign.seeds.FinalReport;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
+import dev.dcore.sim.picture.RunText;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +36,7 @@ public record Summary(
   /// A shrunk run, and its recorded replay.
   ///
   /// @param isBrief whether it was shrunk unasked, so that no [Shrunk#text] follows the summary
-  record Reduced(Shrunk<TargetPlan> shrunk, ShownRun shown, boolean isBrief) {}
+  record Reduced(Shrunk shrunk, ShownRun shown, boolean isBrief) {}
 
   public boolean passed() {
     return findings.passed();
@@ -45,9 +47,11 @@ public record Summary(
   /// @param limit the wall-clock timeout of each run
   /// @param budget the time for shrinking, or null for the default
   /// @return null if there is no reproducible failure, or if the failing runs timed out
-  public @Nullable Shrunk<TargetPlan> shrink(Duration limit, @Nullable Duration budget) {
+  public @Nullable Shrunk shrink(Duration limit, @Nullable Duration budget) {
     RunResult first = chosen().map(ShownRun::run).filter(run -> !run.passed()).orElse(null);
-    return first == null || findings.nondeterminism() != null
+    return first == null
+            || findings.nondeterminism() != null
+            || !(plan.target().isIsolated() || first.hasSimulated())
         ? null
         : plan.shrink(first.seed(), limit, scope.jobs(), budget);
   }
@@ -61,7 +65,7 @@ public record Summary(
   /// Returns a summary that explains the failure with this shrunk run, if there is one.
   ///
   /// @param limit the real time that a run may take
-  public Summary with(@Nullable Shrunk<TargetPlan> shrunk, Duration limit) {
+  public Summary with(@Nullable Shrunk shrunk, Duration limit) {
     return with(shrunk, false, limit);
   }
 
@@ -87,7 +91,7 @@ public record Summary(
         .orElse(this);
   }
 
-  private Summary with(@Nullable Shrunk<TargetPlan> shrunk, boolean isBrief, Duration limit) {
+  private Summary with(@Nullable Shrunk shrunk, boolean isBrief, Duration limit) {
     if (shrunk == null) {
       return this;
     }
@@ -136,6 +140,16 @@ public record Summary(
     return chosen().map(ShownRun::state).orElseGet(Collections::emptyMap);
   }
 
+  /// Returns the first run that is shown in detail. Call it only if there is one.
+  public RunResult firstShown() {
+    return detailedRuns.getFirst().run();
+  }
+
+  /// Returns the timeline of the [#chosen] run, if that was recorded.
+  public Optional<List<String>> timeline() {
+    return chosen().map(ShownRun::observers).map(it -> RunText.of(it.recording()));
+  }
+
   /// Returns the events of the runs that are shown in detail.
   public List<String> events() {
     return detailedRuns.stream().flatMap(each -> each.lines(messageCount).stream()).toList();
@@ -145,15 +159,19 @@ public record Summary(
   ///
   /// @param hasReport whether an HTML report is written too
   public String text(boolean hasReport) {
-    FindingsText overview = new FindingsText(findings);
     String shard = scope.shard().count() == 1 ? "" : ", shard " + scope.shard();
-    StringBuilder text = new StringBuilder(overview.head(plan.subject() + shard, wallSeconds));
+    return new FindingsText(findings).head(plan.subject() + shard, wallSeconds) + body(hasReport);
+  }
+
+  /// Formats what follows the totals: the runs that are shown, and the other failures.
+  public String body(boolean hasReport) {
+    StringBuilder text = new StringBuilder();
     for (ShownRun each : detailedRuns) {
       text.append(describe(each)).append(replay(each, hasReport));
     }
     text.append(otherReasons());
     return text
-        + overview.inconclusiveReasons()
+        + new FindingsText(findings).inconclusiveReasons()
         + (findings.isIncomplete() ? FinalReport.INTERRUPTED : "");
   }
 
@@ -172,7 +190,7 @@ public record Summary(
     if (reduced == null || !showsShrunk(original)) {
       return original.text(messageCount);
     }
-    Shrunk<TargetPlan> shrunk = reduced.shrunk;
+    Shrunk shrunk = reduced.shrunk;
     boolean hasCommand =
         reduced.isBrief && shrunk.smallest().surprises().size() <= SURPRISES_LISTED;
     return reduced.shown.text(messageCount)
@@ -221,9 +239,11 @@ public record Summary(
           ? plan.dialect().either("", "  again: " + plan.replay(run.seed()) + "\n")
           : "  all events and messages: add --report run.html\n";
     }
-    return (showsShrunk(shown) ? "  faults before shrinking: " : "  faults: ")
-        + FindingsText.counts(run.faults())
-        + (plan.isProgram() ? "\n  again: " : "\n  again, with messages: ")
+    String faults = showsShrunk(shown) ? "  faults before shrinking: " : "  faults: ";
+    return (run.hasSimulated() || plan.dialect() == Dialect.COMMAND
+            ? faults + FindingsText.counts(run.faults()) + "\n"
+            : "")
+        + (plan.isProgram() ? "  again: " : "  again, with messages: ")
         + findings.failures().stream()
             .filter(each -> each.seeds().contains(run.seed()))
             .map(each -> each.shortest().replay() + "\n" + each.otherSeeds())

@@ -9,18 +9,20 @@ import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.shrink.Attempt;
+import dev.dcore.sim.shrink.Shrink;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The [Plan] for a user's protocol or program. It holds all settings of a simulated run except the
-/// seed.
+/// All settings of a simulated run except its seed. A plan and a seed together determine the run.
 ///
 /// @param commandPrefix the command that replays a run, without the seed and the draws
 /// @param nodes the number of nodes of a protocol, or [#NODES_SET_BY_PROGRAM] for a program
-/// @param draws the changes that `--only` and `--forks` make to the run's random choices
+/// @param draws the changes that `--only` makes to the run's random choices
 public record TargetPlan(
     Target target,
     Dialect dialect,
@@ -28,8 +30,7 @@ public record TargetPlan(
     int nodes,
     FaultChoice faults,
     Preemption preemption,
-    Draws draws)
-    implements Plan<TargetPlan> {
+    Draws draws) {
   public static final int DEFAULT_NODES = 5;
 
   /// The value of `nodes` for a program, which starts its own nodes.
@@ -39,9 +40,12 @@ public record TargetPlan(
     return target.name();
   }
 
-  @Override
-  public String subject() {
+  String subject() {
     return isProgram() ? name() : name() + ", " + Plural.of(nodes, "node");
+  }
+
+  public String title(long seed) {
+    return subject() + ", seed " + seed;
   }
 
   public Trial trial(long seed) {
@@ -56,12 +60,17 @@ public record TargetPlan(
   }
 
   private Trial trial(long seed, RunChoices choices, Consumer<Simulation> watch) {
-    return new Trial(seed, nodes, faults, choices.forked(draws.forks()), watch);
+    return new Trial(seed, nodes, faults, choices, watch);
   }
 
-  @Override
-  public TargetPlan with(Draws newDraws) {
-    return new TargetPlan(target, dialect, commandPrefix, nodes, faults, preemption, newDraws);
+  /// Returns a copy in which only the listed draws may differ from their fault-free values.
+  TargetPlan withOnly(List<String> surprises) {
+    return new TargetPlan(
+        target, dialect, commandPrefix, nodes, faults, preemption, new Draws(surprises));
+  }
+
+  private TargetPlan withNodes(int count) {
+    return new TargetPlan(target, dialect, commandPrefix, count, faults, preemption, draws);
   }
 
   public TargetPlan with(Target newTarget) {
@@ -72,13 +81,6 @@ public record TargetPlan(
     return nodes == NODES_SET_BY_PROGRAM;
   }
 
-  /// Returns an empty list. The run cannot be shortened from outside, because the user's code
-  /// controls how long the faults last.
-  @Override
-  public List<TargetPlan> shorter() {
-    return List.of();
-  }
-
   /// Shrinks a failing run, that is, searches for a simpler run that still fails. The search first
   /// reuses loaded classes between runs. If its result does not replay with newly loaded classes,
   /// the search is repeated without reuse.
@@ -86,38 +88,45 @@ public record TargetPlan(
   /// @param limit the real time that one run may take
   /// @param budget the time for each search, or null for the default
   /// @return the shrunk run, or null if the original run passes
-  @Nullable Shrunk<TargetPlan> shrink(
-      long seed, Duration limit, int jobs, @Nullable Duration budget) {
-    TargetPlan freshPlan = with(target.withoutReuse());
-    try (RunLimit reused = new RunLimit(this, limit);
-        RunLimit fresh = new RunLimit(freshPlan, limit)) {
-      Shrunk<TargetPlan> shrunk =
-          Shrunk.of(this, seed, jobs, budget, plan -> plan.runner(seed, reused));
-      boolean replays =
-          freshPlan.equals(this)
-              || (shrunk != null && shrunk.smallest().again(runner(seed, fresh)) != null);
-      if (replays) {
+  @Nullable Shrunk shrink(long seed, Duration limit, int jobs, @Nullable Duration budget) {
+    try (RunLimit runLimit = new RunLimit(this, limit)) {
+      Function<TargetPlan, Attempt.Run> reused = plan -> plan.runner(seed, runLimit);
+      Function<TargetPlan, Attempt.Run> fresh =
+          plan -> reused.apply(plan.with(plan.target.withoutReuse()));
+      TargetPlan smallest =
+          target.isResizable()
+              ? withNodes(Shrink.fewestNodes(nodes, count -> reused.apply(withNodes(count))))
+              : this;
+      Shrunk shrunk = Shrunk.of(smallest, seed, jobs, budget, reused);
+      if (target.withoutReuse().equals(target)
+          || (shrunk != null && shrunk.smallest().again(fresh.apply(shrunk.plan())) != null)) {
         return shrunk;
       }
       Warnings.print("the shrunk run does not replay, so shrinking starts over on fresh classes");
-      return Shrunk.of(this, seed, jobs, budget, plan -> plan.runner(seed, fresh));
+      return Shrunk.of(smallest, seed, jobs, budget, fresh);
     }
   }
 
   private Attempt.Run runner(long seed, RunLimit runLimit) {
-    return (choices, watch) -> runLimit.run(trial(seed, choices, watch)).violation();
+    return (choices, watch) -> runLimit.run(this, trial(seed, choices, watch)).violation();
   }
 
   /// Like [#shrink], within a small budget, and without a check on newly loaded classes.
-  @Nullable Shrunk<TargetPlan> shrinkBriefly(long seed, Duration limit) {
+  @Nullable Shrunk shrinkBriefly(long seed, Duration limit) {
     try (RunLimit runLimit = new RunLimit(this, limit)) {
       return Shrunk.briefly(this, seed, runner(seed, runLimit));
     }
   }
 
-  @Override
-  public List<String> command(long seed) {
-    return List.of(commandPrefix, dialect.option("seed", seed));
+  /// Returns the command that replays a seed.
+  public String replay(long seed) {
+    List<String> words = new ArrayList<>();
+    if (dialect == Dialect.COMMAND) {
+      words.addAll(ReplayCommand.environment(System.getProperties()));
+    }
+    words.add(target.command(this, seed));
+    words.addAll(draws.options(dialect));
+    return String.join(" ", words);
   }
 
   /// Returns a fault's name on the command line, such as `power-loss`.

@@ -3,15 +3,18 @@ package dev.dcore.sim.campaign.runner;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.base.Debugger;
+import dev.dcore.sim.base.Ending;
+import dev.dcore.sim.base.Reasons;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.campaign.seeds.Shard;
 import dev.dcore.sim.campaign.seeds.Workers;
 import dev.dcore.sim.chaos.FaultChoice;
-import dev.dcore.sim.runtime.Forks;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.runtime.Preemption;
-import dev.dcore.sim.threads.races.Race;
+import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -70,23 +74,48 @@ public final class TestCampaign {
   /// @throws IllegalArgumentException if a property is mistyped
   public Optional<String> run(
       long firstSeed, int count, FaultChoice faults, Preemption preemption) {
-    properties.check();
-    properties.checkOrigin();
-    TargetPlan plan = plan(faults, preemption);
-    Duration shrinkBudget = shrinkBudget(null);
-    List<Long> seeds = properties.seedsForBudget(firstSeed, count);
-    if (seeds.isEmpty()) {
-      return Optional.of(properties.whyNoSeeds());
+    List<Long> seeds = properties.checkedSeeds(firstSeed, count);
+    return seeds.isEmpty()
+        ? Optional.of(properties.whyNoSeeds())
+        : run(plan(faults, preemption), seeds, _ -> {}).map(it -> Reasons.headline(it.details()));
+  }
+
+  /// Like the other `run`, for a [MethodTarget]. If all seeds are skipped, it throws the first
+  /// one's failed assumption.
+  ///
+  /// @param review may add warnings once all seeds have run
+  public void run(List<Long> seeds, Consumer<Findings> review) {
+    if (run(plan(), seeds, review).map(RunResult::thrown).orElse(null)
+        instanceof RuntimeException assumption) {
+      throw assumption;
     }
-    Campaign campaign = new Campaign(plan, properties.scope(seeds), Origin::ofThisJvm);
+  }
+
+  /// Returns the first run, if all were skipped.
+  private Optional<RunResult> run(TargetPlan plan, List<Long> seeds, Consumer<Findings> review) {
+    Duration shrinkBudget = shrinkBudget(null);
+    boolean isQuiet = target instanceof MethodTarget && properties.isQuiet();
+    boolean hasOwnReplay = target instanceof MethodTarget own && own.replay() != null;
+    Campaign campaign =
+        new Campaign(
+            plan, properties.scope(seeds), hasOwnReplay ? null : Origin::ofThisJvm, !isQuiet);
     Summary summary = campaign.run(timeout(), properties.isReplay() ? REPLAY_MESSAGES : 0, false);
-    summary.findings().printWarnings();
+    Findings findings = summary.findings();
+    if (isQuiet) {
+      findings.runWarnings().stream()
+          .filter(it -> it.caveat().kind() != Caveat.Kind.TEST_FORM)
+          .forEach(it -> Warnings.printOnce(findings.text(it)));
+    } else {
+      review.accept(findings);
+      findings.printWarnings();
+    }
     String report = report(summary, shrinkBudget, it -> it.text(true));
     if (!summary.passed()) {
       throw new AssertionError((report + delayAdvice(summary)).stripTrailing());
+    } else if ((findings.hasSimulated() && !isQuiet) || findings.totals().skipped() > 0) {
+      System.err.print("dcore: " + report);
     }
-    System.err.print("dcore: " + report);
-    return campaign.whyAllSkipped();
+    return campaign.skippedRun();
   }
 
   /// Runs seeds without replaying or reporting any.
@@ -129,12 +158,14 @@ public final class TestCampaign {
 
   private String report(
       Summary summary, @Nullable Duration shrinkBudget, Function<Summary, String> format) {
-    Shrunk<TargetPlan> shrunk =
+    Shrunk shrunk =
         Duration.ZERO.equals(shrinkBudget) ? null : summary.shrink(timeout(), shrinkBudget);
     Summary explained = summary.with(shrunk, timeout());
     return ShownText.lines(
         format.apply(explained)
-            + (shrunk == null ? "" : describe(shrunk, explained))
+            + (shrunk == null || !(target.isIsolated() || explained.isShrunk())
+                ? ""
+                : describe(shrunk, explained))
             + save(explained));
   }
 
@@ -149,7 +180,7 @@ public final class TestCampaign {
     List<Long> seeds =
         summary.findings().failures().stream()
             .filter(each -> !each.first().run().timedOut())
-            .filter(each -> !each.first().run().failure().startsWith(Race.TITLE_PREFIX))
+            .filter(each -> each.first().run().ending() != Ending.RACE)
             .flatMap(each -> each.seeds().stream())
             .limit(Campaign.REASONS_SHOWN)
             .toList();
@@ -165,7 +196,7 @@ public final class TestCampaign {
   }
 
   /// The list of surprises would only repeat an explanation, or bury it.
-  private static String describe(Shrunk<TargetPlan> shrunk, Summary summary) {
+  private static String describe(Shrunk shrunk, Summary summary) {
     return summary.detailedRuns().stream().anyMatch(summary::showsShrunk)
         ? shrunk.replay()
         : "\n" + shrunk.text();
@@ -187,7 +218,7 @@ public final class TestCampaign {
         TargetPlan.NODES_SET_BY_PROGRAM,
         faults,
         preemption,
-        new Draws(only, Forks.NONE));
+        new Draws(only));
   }
 
   /// Returns zero for no shrinking, and null for the default. A replay, or a test under a debugger,

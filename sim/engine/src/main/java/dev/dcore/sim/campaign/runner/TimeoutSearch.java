@@ -5,6 +5,7 @@ import dev.dcore.sim.machines.MeetingRun;
 import dev.dcore.sim.machines.MeetingRun.Order;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.service.Trial;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -56,7 +57,7 @@ final class TimeoutSearch {
       Attempt together = attempt(meeting, Order.TOGETHER);
       Optional<String> finding = judge(meeting, together, late);
       if (finding.isPresent() || together.result.timedOut()) {
-        return finding.map(it -> show(meeting, choices.again()).withNote(it));
+        return finding.map(it -> withNote(show(meeting, choices.again()), it));
       }
     }
     return Optional.empty();
@@ -68,7 +69,7 @@ final class TimeoutSearch {
       return show(meeting, choices);
     }
     return judge(meeting, together, attempt(meeting, Order.TIMEOUT_FIRST))
-        .map(finding -> show(meeting, choices).withNote(finding))
+        .map(finding -> withNote(show(meeting, choices), finding))
         .orElseGet(() -> runner.apply(trial, new MeetingRun(null, Order.TOGETHER)));
   }
 
@@ -116,5 +117,11 @@ final class TimeoutSearch {
 
   private static boolean passes(RunResult result) {
     return result.passed() && !result.skipped();
+  }
+
+  private static RunResult withNote(RunResult run, String note) {
+    return run.passed()
+        ? run
+        : run.failed(run.ending(), run.failure(), note + "\n" + run.details());
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.sim.campaign.runner;
 
+import dev.dcore.sim.scenario.RunResult;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the runs of a campaign.

@@ -1,4 +1,4 @@
-/// Runs the campaigns of `dcore sim run` and of JUnit tests. Start with [Campaign], which runs a
+/// Runs the campaigns of `dcore sim` and of JUnit tests. Start with [Campaign], which runs a
 /// [Target] with many seeds and collects [Findings]. [Shrunk] reduces a failing run, and
 /// [TestCampaign] does all of this for a test.
 ///

@@ -3,7 +3,6 @@ package dev.dcore.sim.campaign.seeds;
 import dev.dcore.kernel.base.ShownText;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Recognizes a system property that was meant to be one of the [SeedProperties].
@@ -16,13 +15,13 @@ final class PropertyNames {
 
   private PropertyNames() {}
 
-  /// See [SeedProperties#checkNames].
-  static void check(String name, String value, Consumer<String> onUnknown) {
+  /// @throws IllegalArgumentException if the name is unknown, and resembles one of ours
+  static void check(String name, String value) {
     if (SeedProperties.NAMES.contains(name) || name.matches("dcore\\.seeds[.\\[]\\d+]?")) {
       return;
     } else if (name.equals(ADDRESSES)) {
       if (value.matches("\\d+")) {
-        onUnknown.accept(
+        throw new IllegalArgumentException(
             name
                 + " does not select a simulation's seeds: use "
                 + SeedProperties.SEED
@@ -34,12 +33,12 @@ final class PropertyNames {
     String unknown = "there is no property " + ShownText.of(name);
     for (String known : SeedProperties.NAMES) {
       if (isTypo(name.toLowerCase(Locale.ROOT), known)) {
-        onUnknown.accept(unknown + ": did you mean " + known + "?");
-        return;
+        throw new IllegalArgumentException(unknown + ": did you mean " + known + "?");
       }
     }
     if (LIKE_OURS.matcher(name).matches()) {
-      onUnknown.accept(unknown + ": use one of " + String.join(", ", SeedProperties.NAMES));
+      throw new IllegalArgumentException(
+          unknown + ": use one of " + String.join(", ", SeedProperties.NAMES));
     }
   }
 

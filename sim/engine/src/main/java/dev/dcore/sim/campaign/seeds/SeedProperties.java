@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /// Reads the system properties that control the campaigns of tests. A method throws an
 /// `IllegalArgumentException` if a property that it needs is invalid.
@@ -53,37 +52,27 @@ public final class SeedProperties {
   private static final long FRESH_MAX = 900_000_000;
 
   private final Properties properties;
-  private final boolean ignoresInvalidNumbers;
 
   public SeedProperties(Properties properties) {
-    this(properties, false);
-  }
-
-  private SeedProperties(Properties properties, boolean ignoresInvalidNumbers) {
     this.properties = properties;
-    this.ignoresInvalidNumbers = ignoresInvalidNumbers;
   }
 
-  /// Returns the properties as `@Seeds` reads them. An invalid [#SEED] or [#TIMES] is only a
-  /// warning, because builds for earlier releases may pass one.
   public static SeedProperties ofSystem() {
-    return new SeedProperties(System.getProperties(), true);
-  }
-
-  /// Reports each unknown name that resembles one of ours. The caller decides whether that is an
-  /// error, because a build may use such a property itself.
-  public void checkNames(Consumer<String> onUnknown) {
-    for (String name : new TreeSet<>(properties.stringPropertyNames())) {
-      PropertyNames.check(name, properties.getProperty(name, ""), onUnknown);
-    }
+    return new SeedProperties(System.getProperties());
   }
 
   /// Throws if a name is misspelt.
   public void check() {
-    checkNames(
-        unknown -> {
-          throw new IllegalArgumentException(unknown);
-        });
+    for (String name : new TreeSet<>(properties.stringPropertyNames())) {
+      PropertyNames.check(name, properties.getProperty(name, ""));
+    }
+  }
+
+  /// Checks the names and the origin, and returns the [#seedsForBudget].
+  public List<Long> checkedSeeds(long first, int count) {
+    check();
+    checkOrigin();
+    return seedsForBudget(first, count);
   }
 
   /// Returns the seeds to run for a test that asks for `count` consecutive ones. The list is empty
@@ -106,7 +95,7 @@ public final class SeedProperties {
     Optional<Long> times = number(TIMES);
     int timesMax = Integer.MAX_VALUE / Math.max(1, count);
     if (times.filter(factor -> factor < 0 || factor > timesMax).isPresent()) {
-      times = onInvalidNumber(TIMES, "a number from 0 to " + timesMax);
+      throw invalid(TIMES, "a number from 0 to " + timesMax);
     }
     Shard shard = shard();
     long wanted = Math.max(0, count) * times.orElse(1L);
@@ -192,7 +181,7 @@ public final class SeedProperties {
   }
 
   /// Warns if a replay has another JDK or class path than the run that failed.
-  public void checkOrigin() {
+  private void checkOrigin() {
     text(ORIGIN)
         .ifPresent(
             origin -> Origin.parse(origin).warnings(Origin.ofThisJvm()).forEach(Warnings::print));
@@ -220,16 +209,7 @@ public final class SeedProperties {
 
   private Optional<Long> number(String name) {
     return text(name)
-        .flatMap(text -> parseNumber(text).or(() -> onInvalidNumber(name, "a whole number")));
-  }
-
-  private Optional<Long> onInvalidNumber(String name, String expected) {
-    IllegalArgumentException error = invalid(name, expected);
-    if (!ignoresInvalidNumbers) {
-      throw error;
-    }
-    Warnings.printOnce(error.getMessage() + ", so it is ignored");
-    return Optional.empty();
+        .map(text -> parseNumber(text).orElseThrow(() -> invalid(name, "a whole number")));
   }
 
   private static Optional<Long> parseNumber(String text) {

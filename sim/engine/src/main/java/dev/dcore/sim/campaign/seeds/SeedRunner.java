@@ -136,10 +136,6 @@ public final class SeedRunner {
     }
   }
 
-  public synchronized int finishedRuns() {
-    return finishedRuns;
-  }
-
   public synchronized double wallSeconds() {
     return (totalDuration == null ? elapsed() : totalDuration).toNanos() / 1e9;
   }

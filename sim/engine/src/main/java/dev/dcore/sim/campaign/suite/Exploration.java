@@ -1,12 +1,14 @@
 package dev.dcore.sim.campaign.suite;
 
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.base.Warnings;
-import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.TestCampaign;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.machines.TestProcess;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.scenario.RunResult;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.races.Race;
@@ -22,6 +24,7 @@ import java.util.Properties;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,22 +47,28 @@ final class Exploration {
 
   private static final int ENDLESS_FACTOR = 1_000;
 
-  /// Begins the warning about an assertion that has not reached JUnit.
-  private static final String CAUGHT_PREFIX = "an assertion has failed, but was caught: ";
-
   /// The first run that shows something.
   ///
   /// @param stacks see [Code#of]
-  record Suspicion(String title, String stacks, long seed, boolean isControl, boolean isEndless) {
-    Finding.Kind kind() {
-      return Finding.kindOf(title);
+  record Suspicion(
+      Finding.Kind kind,
+      String title,
+      String stacks,
+      long seed,
+      boolean isControl,
+      boolean isEndless) {
+    String key() {
+      return Finding.keyOf(kind, title);
     }
   }
 
   /// @param obstacle why the run says nothing about the test, or null
-  /// @param hasLockCycle whether threads wait for each other, which no earlier test could prevent
-  private record Run(
-      RunResult result, boolean isControl, @Nullable String obstacle, boolean hasLockCycle) {
+  private record Run(RunResult result, boolean isControl, @Nullable String obstacle) {
+    /// Whether threads wait for each other, which no earlier test could prevent.
+    boolean hasLockCycle() {
+      return result.ending() == Ending.DEADLOCK;
+    }
+
     boolean hasPassed() {
       return obstacle == null && result.passed();
     }
@@ -77,8 +86,8 @@ final class Exploration {
     }
 
     /// In a run that has failed, an assertion may be that very failure.
-    Stream<String> warnings() {
-      return result.warnings().stream().filter(it -> hasPassed() || !it.startsWith(CAUGHT_PREFIX));
+    Stream<Caveat> warnings() {
+      return result.notes().warnings().stream().filter(it -> hasPassed() || !isCaught(it));
     }
 
     /// Ignores the message if there is a line, since it may contain random data.
@@ -86,9 +95,13 @@ final class Exploration {
       return Finding.locationIn(result.violation()).orElse(Reasons.of(result.violation()));
     }
 
-    Suspicion suspicion(String title, String stacks) {
-      return new Suspicion(title, stacks, result.seed(), isControl, false);
+    Suspicion suspicion(Finding.Kind kind, String title, String stacks) {
+      return new Suspicion(kind, title, stacks, result.seed(), isControl, false);
     }
+  }
+
+  private static boolean isCaught(Caveat warning) {
+    return warning.kind() == Caveat.Kind.CAUGHT_ASSERTION;
   }
 
   private record Watched(Carrier carrier, World world) {}
@@ -159,7 +172,12 @@ final class Exploration {
     var _ =
         carrier.really(() -> watched.put(world.simulation().seed(), new Watched(carrier, world)));
     carrier.onAllowedAssertion =
-        error -> world.warn(CAUGHT_PREFIX + carrier.really(() -> lineOf(error)));
+        error ->
+            world.warn(
+                new Caveat(
+                    "an assertion has failed, but was caught: "
+                        + carrier.really(() -> lineOf(error)),
+                    Caveat.Kind.CAUGHT_ASSERTION));
     // JUnit has a thread of its own for timeouts.
     carrier.onNewThread =
         creator -> {
@@ -195,14 +213,14 @@ final class Exploration {
   private synchronized boolean record(RunResult run, boolean isControl) {
     Watched ended = watched.remove(run.seed());
     Carrier carrier = ended == null ? null : ended.carrier;
-    Carrier.Failure failure = carrier == null ? null : carrier.failure();
+
     String obstacle = null;
     if (run.skipped()) {
       obstacle = "it is skipped: " + Reasons.headline(run.details());
     } else if (!run.passed() && (run.timedOut() || carrier == null || carrier.hasGivenUp())) {
       obstacle = Reasons.headline(run.failure());
     }
-    runs.add(new Run(run, isControl, obstacle, failure != null && failure.isDeadlock()));
+    runs.add(new Run(run, isControl, obstacle));
     hasContainer |= ended != null && ended.world.hasContainer();
     return isWorthwhile();
   }
@@ -224,8 +242,7 @@ final class Exploration {
   }
 
   boolean isInconclusive() {
-    return isAny(
-        run -> run.isUnfinished() || run.warnings().anyMatch(it -> it.startsWith(CAUGHT_PREFIX)));
+    return isAny(run -> run.isUnfinished() || run.warnings().anyMatch(Exploration::isCaught));
   }
 
   private boolean isEndless(Run run) {
@@ -267,9 +284,9 @@ final class Exploration {
                 .map(run -> "seed " + run.result.seed() + " is unfinished: " + run.obstacle),
             runs.stream()
                 .flatMap(Run::warnings)
-                .map(Warnings::subject)
-                .sorted(Comparator.comparing(each -> !each.startsWith(CAUGHT_PREFIX))))
-        .filter(each -> !each.startsWith(Race.TITLE_PREFIX))
+                .filter(each -> each.kind() != Caveat.Kind.RACE)
+                .sorted(Comparator.comparing(each -> !isCaught(each)))
+                .map(each -> Warnings.subject(each.name())))
         .distinct()
         .limit(WARNINGS_MAX)
         .toList();
@@ -278,22 +295,27 @@ final class Exploration {
   /// Returns each distinct race and failure.
   synchronized List<Suspicion> suspicions() {
     Map<String, Suspicion> found = new LinkedHashMap<>();
+    Consumer<Suspicion> add = it -> found.putIfAbsent(it.key(), it);
     for (Run run : runs) {
+      RunResult result = run.result;
       if (run.hasFailed()) {
-        String title = Finding.titleOf(run.result.failure());
-        found.putIfAbsent(Finding.keyOf(title), run.suspicion(title, run.result.details()));
+        add.accept(
+            run.suspicion(
+                Finding.kindOf(result.ending()),
+                Finding.titleOf(result.failure()),
+                result.details()));
       } else if (isEndless(run)) {
         String title =
             "%s does not end in some schedules, although others end over %d times sooner"
                 .formatted(test.name(), ENDLESS_FACTOR);
-        found.putIfAbsent(
-            Finding.keyOf(title),
-            new Suspicion(title, run.result.details(), run.result.seed(), run.isControl, true));
+        add.accept(
+            new Suspicion(
+                Finding.Kind.FAILURE, title, result.details(), result.seed(), run.isControl, true));
       }
-      for (String warning : run.result.warnings()) {
-        String title = Warnings.subject(warning);
-        if (title.startsWith(Race.TITLE_PREFIX)) {
-          found.putIfAbsent(title, run.suspicion(title, warning));
+      for (Caveat warning : result.notes().warnings()) {
+        if (warning.kind() == Caveat.Kind.RACE) {
+          add.accept(
+              run.suspicion(Finding.Kind.RACE, Warnings.subject(warning.name()), warning.name()));
         }
       }
     }

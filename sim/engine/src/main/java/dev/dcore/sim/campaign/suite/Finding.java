@@ -1,7 +1,7 @@
 package dev.dcore.sim.campaign.suite;
 
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.base.Reasons;
-import dev.dcore.sim.threads.races.Race;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /// @param replay the command that shows it again
 /// @param report the name of its report's file, or an empty string if this test has written none
 /// @param acceptance the line that [accepts][Accepted] it, or an empty string for a deadlock
-record Finding(String title, Code code, String replay, String report, String acceptance) {
+record Finding(
+    Kind kind, String title, Code code, String replay, String report, String acceptance) {
   /// Matches the line that ends an assertion's message, or that begins an exception's.
   private static final Pattern LOCATION = Pattern.compile("^\\S+:\\d+(?= )|\\(\\S+:\\d+\\)$");
 
@@ -34,16 +35,21 @@ record Finding(String title, Code code, String replay, String report, String acc
     }
   }
 
-  static Kind kindOf(String title) {
-    if (title.startsWith(Race.TITLE_PREFIX)) {
-      return Kind.RACE;
-    }
-    return title.matches("deadlock: .*|.* is deadlocked") ? Kind.DEADLOCK : Kind.FAILURE;
+  static Kind kindOf(Ending ending) {
+    return switch (ending) {
+      case RACE -> Kind.RACE;
+      case DEADLOCK, HANG -> Kind.DEADLOCK;
+      case PASSED, SKIPPED, VIOLATION, STOPPED -> Kind.FAILURE;
+    };
+  }
+
+  String key() {
+    return keyOf(kind, title);
   }
 
   /// Is equal for the titles of one bug in different seeds and tests.
-  static String keyOf(String title) {
-    return kindOf(title) == Kind.RACE ? title : Reasons.of(title) + locationIn(title).orElse("");
+  static String keyOf(Kind kind, String title) {
+    return kind == Kind.RACE ? title : Reasons.of(title) + locationIn(title).orElse("");
   }
 
   /// Returns the first line of a failure, with its location even if the message has several lines.

@@ -34,7 +34,7 @@ record Outcome(
 
   private static final String SEPARATOR = "\0";
   private static final int OWN_FIELDS = 4;
-  private static final int FINDING_FIELDS = 5;
+  private static final int FINDING_FIELDS = 6;
 
   static Outcome of(Treatment treatment) {
     return new Outcome(treatment, 0, List.of(), false, List.of());
@@ -51,7 +51,7 @@ record Outcome(
     }
     Map<String, Finding> all = new LinkedHashMap<>();
     Stream.concat(findings.stream(), replay.findings.stream())
-        .forEach(each -> all.put(Finding.keyOf(each.title()), each));
+        .forEach(each -> all.put(each.key(), each));
     return new Outcome(treatment, seeds, notes, isInconclusive, List.copyOf(all.values()));
   }
 
@@ -65,7 +65,13 @@ record Outcome(
             List.of(treatment.name(), "" + seeds, String.join("\n", notes), "" + isInconclusive));
     for (Finding it : findings) {
       fields.addAll(
-          List.of(it.title(), it.code().name(), it.replay(), it.report(), it.acceptance()));
+          List.of(
+              it.title(),
+              it.code().name(),
+              it.replay(),
+              it.report(),
+              it.acceptance(),
+              it.kind().name()));
     }
     return String.join(SEPARATOR, fields.stream().map(it -> it.replace(SEPARATOR, "")).toList());
   }
@@ -80,7 +86,12 @@ record Outcome(
     for (int i = OWN_FIELDS; i < fields.length; i += FINDING_FIELDS) {
       findings.add(
           new Finding(
-              fields[i], Code.valueOf(fields[i + 1]), fields[i + 2], fields[i + 3], fields[i + 4]));
+              Finding.Kind.valueOf(fields[i + 5]),
+              fields[i],
+              Code.valueOf(fields[i + 1]),
+              fields[i + 2],
+              fields[i + 3],
+              fields[i + 4]));
     }
     return new Outcome(
         Treatment.valueOf(fields[0]),

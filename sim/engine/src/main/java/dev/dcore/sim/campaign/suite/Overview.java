@@ -94,10 +94,8 @@ record Overview(Map<String, Outcome> outcomes) {
     outcomes.forEach(
         (test, outcome) -> {
           for (Finding each : outcome.findings()) {
-            if (Finding.kindOf(each.title()) == kind) {
-              byKey
-                  .computeIfAbsent(Finding.keyOf(each.title()), _ -> new TreeMap<>())
-                  .put(test, each);
+            if (each.kind() == kind) {
+              byKey.computeIfAbsent(each.key(), _ -> new TreeMap<>()).put(test, each);
             }
           }
         });

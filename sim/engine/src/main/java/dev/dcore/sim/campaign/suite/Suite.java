@@ -258,7 +258,7 @@ public final class Suite implements AutoCloseable {
       boolean mayPass,
       List<String> reports) {
     // The name is that of the report's file, and a replay must not overwrite another finding's.
-    String id = ", finding " + Integer.toHexString(Finding.keyOf(found.title()).hashCode());
+    String id = ", finding " + Integer.toHexString(found.key().hashCode());
     String name = test.name() + (reports.isEmpty() && !seedProperties.isReplay() ? "" : id);
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
@@ -269,8 +269,8 @@ public final class Suite implements AutoCloseable {
           case FAILURE -> Accepted.flakyLine(test);
           case DEADLOCK -> "";
         };
-    if (!progress.reported.add(Finding.keyOf(found.title())) && mayPass) {
-      return new Finding(found.title(), code, replay, "", acceptance);
+    if (!progress.reported.add(found.key()) && mayPass) {
+      return new Finding(found.kind(), found.title(), code, replay, "", acceptance);
     }
     boolean isRace = found.kind() == Finding.Kind.RACE;
     // Each repetition of an endless run would take until its timeout.
@@ -291,7 +291,7 @@ public final class Suite implements AutoCloseable {
                 Accepted.FILE);
     reports.add(report.orElse(ShownText.lines(brief)) + (acceptance.isEmpty() ? "" : advice));
     String page = report.isPresent() ? campaign.pageName() : "";
-    return new Finding(found.title(), code, replay, page, acceptance);
+    return new Finding(found.kind(), found.title(), code, replay, page, acceptance);
   }
 
   /// @throws AssertionError if this JVM has tests with threads, but could simulate none of them

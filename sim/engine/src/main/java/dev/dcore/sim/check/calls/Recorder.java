@@ -5,7 +5,7 @@ import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.explain.tracing.Tracer;
 import dev.dcore.sim.history.Verdict;
 import dev.dcore.sim.machines.World;
-import dev.dcore.sim.monitoring.evidence.Evidence;
+import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import java.util.ArrayList;
@@ -29,8 +29,6 @@ public final class Recorder<M> {
 
   /// What the last check of an object may spend on backtracking: about a second.
   private static final long FINAL_STEPS = 1_000_000;
-
-  private static final String PROVES_NOTHING = " proves nothing, because no call returned a value";
 
   /// The calls of one independent object, such as one key of a map.
   private static final class Part<M> {
@@ -160,12 +158,6 @@ public final class Recorder<M> {
     all(world).forEach(each -> each.review(hasPassed));
   }
 
-  /// Whether the warning says of a history that it proves nothing, although it has in other runs.
-  public static boolean isRefuted(String warning, Evidence campaign) {
-    int end = warning.indexOf(PROVES_NOTHING);
-    return end > 0 && campaign.reached().getOrDefault(situation(warning.substring(0, end)), false);
-  }
-
   private static String situation(String title) {
     return "a call in " + title + " returns a value";
   }
@@ -185,10 +177,17 @@ public final class Recorder<M> {
       world.warn(
           title() + " has calls that were not checked: wait for them, and then return from main");
     } else if (!hasValue) {
-      world.warn(title() + PROVES_NOTHING + failureOf(calls));
+      warn(
+          world,
+          " proves nothing, because no call returned a value" + failureOf(calls),
+          situation(title()));
     } else if (!writes.isEmpty() && writes.stream().noneMatch(Call::hasReturned)) {
-      world.warn(title() + " proves little, because no write succeeded" + failureOf(writes));
+      warn(world, " proves little, because no write succeeded" + failureOf(writes), null);
     }
+  }
+
+  private void warn(World world, String problem, @Nullable String unless) {
+    world.warn(new Caveat(ShownText.of(title() + problem), Caveat.Kind.WEAK_RUN, unless));
   }
 
   private String failureOf(List<Call<M>> calls) {

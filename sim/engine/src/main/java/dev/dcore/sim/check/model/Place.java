@@ -21,6 +21,7 @@ record Place(@Nullable Place outer, @Nullable Field field) {
   /// model checker are omitted.
   String describe() {
     List<String> names = new ArrayList<>();
+    boolean hasField = false;
     for (Place place = this; place != null && place.field != null; place = place.outer) {
       Class<?> owner = place.field.getDeclaringClass();
       if (Shape.isJdk(owner) || isCheckerClass(owner)) {
@@ -28,6 +29,7 @@ record Place(@Nullable Place outer, @Nullable Field field) {
       }
       if (!owner.isHidden() && !place.field.isSynthetic()) {
         names.addFirst(shortName(owner) + "." + place.field.getName());
+        hasField = true;
       } else if (names.isEmpty()) {
         names.add("a variable captured in " + shortName(owner.getNestHost()));
       }
@@ -36,7 +38,7 @@ record Place(@Nullable Place outer, @Nullable Field field) {
       return "a value that the protocol has given to its host";
     }
     String chain = String.join(" -> ", names.stream().distinct().toList());
-    return chain.startsWith("a variable ") ? chain : "the field " + chain;
+    return hasField ? "the field " + chain : chain;
   }
 
   private static boolean isCheckerClass(Class<?> type) {

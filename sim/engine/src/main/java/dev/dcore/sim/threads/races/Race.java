@@ -7,10 +7,7 @@ import java.util.stream.Stream;
 /// @param owner the object that contains the variable
 /// @param variable the qualified name of a field, or else the type of an array or a JDK object
 public record Race(Object owner, String variable, boolean isField, Access earlier, Access later) {
-  public static final String TITLE_PREFIX = "data race on ";
-
-  /// Precedes a package that was checked, in the list of what a run has not explored.
-  public static final String UNCHECKED_PREFIX = "data races outside ";
+  private static final String TITLE_PREFIX = "data race on ";
 
   /// Identifies the race. Races with one title have one remedy, so only the first is reported.
   public String title() {

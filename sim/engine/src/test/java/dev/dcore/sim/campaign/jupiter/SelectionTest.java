@@ -1,6 +1,5 @@
 package dev.dcore.sim.campaign.jupiter;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,11 +7,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import dev.dcore.samples.Samples;
-import dev.dcore.sim.junit.Seeds;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.util.Properties;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.DiscoverySelector;
@@ -20,26 +15,13 @@ import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.AbstractTestDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-@Tag("soak")
-@Isolated // It replaces System.err.
+@Isolated
 final class SelectionTest {
-  static final class Seeded {
-    @Seeds(1)
-    void holds(long seed) {}
-  }
-
-  @Test
-  void aBuildIsWarnedIfOnlyTheTagSoakExcludesATest() {
-    assertEquals("", warningsWithout("soak & !dcore-seeds"));
-    assertEquals("", warningsWithout("dcore-seeds"));
-    assertTrue(warningsWithout("soak").contains("this build skips @Seeds tests"));
-  }
 
   @Test
   void anAnnotatedTestOfAnotherEngineIsRefused() {
@@ -78,21 +60,5 @@ final class SelectionTest {
         LauncherFactory.create()
             .discover(LauncherDiscoveryRequestBuilder.request().selectors(selector).build());
     return plan.getChildren(UniqueId.forEngine(SimulatorEngine.ID)).iterator().next();
-  }
-
-  private static String warningsWithout(String tags) {
-    var request =
-        LauncherDiscoveryRequestBuilder.request()
-            .selectors(selectClass(Seeded.class))
-            .filters(TagFilter.excludeTags(tags));
-    PrintStream previous = System.err;
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(printed, true, UTF_8));
-    try {
-      LauncherFactory.create().discover(request.build());
-    } finally {
-      System.setErr(previous);
-    }
-    return printed.toString(UTF_8);
   }
 }

@@ -3,10 +3,12 @@ package dev.dcore.sim.campaign.runner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.explain.tracing.Tracer;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +28,8 @@ final class ShownRunTest {
   void aRunThatWasStoppedAfterHoursIsReplayedToShowItsWaits() {
     TargetPlan plan = plan(() -> Thread.sleep(Duration.ofHours(5)));
     try (RunLimit limit = new RunLimit(plan, Duration.ofMinutes(5))) {
-      RunResult stopped = limit.run(plan.trial(1)).stopped("the run takes too long");
+      RunResult stopped =
+          limit.run(plan.trial(1)).failed(Ending.STOPPED, "the run takes too long", "");
 
       String text = ShownRun.replay(stopped, plan, limit).text(0);
 
@@ -51,7 +54,7 @@ final class ShownRunTest {
         RunLimit tight = new RunLimit(plan, Duration.ofMillis(300))) {
       RunResult failed = ample.run(plan.trial(1));
 
-      assertEquals(failed.why(), ShownRun.replay(failed, plan, tight).run().why());
+      assertEquals(failed.failure(), ShownRun.replay(failed, plan, tight).run().failure());
     }
   }
 }

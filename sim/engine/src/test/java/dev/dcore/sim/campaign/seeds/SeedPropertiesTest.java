@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -68,11 +68,18 @@ class SeedPropertiesTest {
     "dcore.seeds.shards, dcore.seeds.shard"
   })
   void aMisspeltNameGetsASuggestion(String typed, String meant) {
-    List<String> unknown = new ArrayList<>();
-    of(typed + "=1").checkNames(unknown::add);
-
     assertEquals(
-        List.of("there is no property " + typed + ": did you mean " + meant + "?"), unknown);
+        Optional.of("there is no property " + typed + ": did you mean " + meant + "?"),
+        errorOf(typed + "=1"));
+  }
+
+  private static Optional<String> errorOf(String setting) {
+    try {
+      of(setting).check();
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(e.getMessage());
+    }
   }
 
   @ParameterizedTest
@@ -85,11 +92,8 @@ class SeedPropertiesTest {
     "core.seed=1, 0",
     "dcore.name=a, 0"
   })
-  void aNameThatAProgramMayUseIsAtMostReported(String setting, int reports) {
-    List<String> unknown = new ArrayList<>();
-    of(setting).checkNames(unknown::add);
-
-    assertEquals(reports, unknown.size());
+  void onlyANameLikeOursIsAnError(String setting, int errors) {
+    assertEquals(errors, errorOf(setting).stream().count());
   }
 
   @Test

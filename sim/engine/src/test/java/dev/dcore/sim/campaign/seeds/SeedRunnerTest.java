@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
@@ -15,8 +17,10 @@ class SeedRunnerTest {
     Thread caller = Thread.currentThread();
     SeedRunner runner =
         new SeedRunner(new SeedRunner.Scope(List.of(1L, 2L), Shard.ALL, null, 1, false));
+    Queue<Long> ran = new ConcurrentLinkedQueue<>();
     LongPredicate run =
         seed -> {
+          ran.add(seed);
           if (seed == 1) {
             caller.interrupt();
             assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
@@ -27,7 +31,7 @@ class SeedRunnerTest {
     assertThrows(IllegalStateException.class, () -> runner.run(run));
 
     assertTrue(Thread.interrupted());
-    assertEquals(1, runner.finishedRuns());
+    assertEquals(List.of(1L), List.copyOf(ran));
   }
 
   @Test

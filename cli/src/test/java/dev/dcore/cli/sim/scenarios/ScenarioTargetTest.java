@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 @Tag("slow")
-final class ScenarioPlanTest {
+final class ScenarioTargetTest {
   /// No seed of a built-in scenario is known to fail, so the command cannot produce these tests.
   @Test
   void savedTestsCompileAndRun(@TempDir Path directory) throws Exception {
@@ -28,16 +28,10 @@ final class ScenarioPlanTest {
     Attempt failure = new Attempt("a violation", 1, List.of(), List.of());
     for (SimScenario each : SimScenario.values()) {
       var plan =
-          new ScenarioPlan(
-              each,
-              each.defaultNodes(),
-              Duration.ofSeconds(1),
-              Duration.ZERO,
-              true,
-              List.of(),
-              Draws.ALL);
+          new ScenarioTarget(each, Duration.ofSeconds(1), Duration.ZERO, true, List.of(), false)
+              .plan(each.nodes().usual(), Draws.ALL);
       String source =
-          ScenarioPlan.test(new Shrunk<>(plan, 7, 0, failure, false)).source(each.name());
+          ScenarioTarget.test(new Shrunk(plan, 7, 0, failure, false)).source(each.name());
       arguments.add(Files.writeString(directory.resolve(each.name() + ".java"), source).toString());
     }
 

@@ -6,26 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.sim.campaign.runner.Draws;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.cluster.MembershipScenario;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.scenario.RunResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-final class ScenarioSummaryTest {
+final class ScenarioTotalsTest {
   private static SimReport campaign(int nodes, int mustAgree, int needNotAgree) {
-    List<ScenarioResult> results = new ArrayList<>();
+    List<RunResult> results = new ArrayList<>();
     for (int seed = 1; seed <= mustAgree + needNotAgree; seed++) {
       Map<String, Object> figures = Map.of(MembershipScenario.MUST_AGREE, seed <= mustAgree);
-      results.add(
-          new ScenarioResult(MembershipScenario.NAME, seed, nodes, "", 1, 1, figures, List.of()));
+      results.add(RunResult.of(seed, RunResult.Verdict.PASSED).with(figures));
     }
-    ScenarioPlan plan =
-        new ScenarioPlan(
-            SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), Draws.ALL);
-    return new ScenarioSummary(plan, results, 1).report();
+    TargetPlan plan =
+        new ScenarioTarget(SimScenario.MEMBERSHIP, null, Duration.ZERO, true, List.of(), false)
+            .plan(nodes, Draws.ALL);
+    return new ScenarioTotals(plan, results, 1).report();
   }
 
   @Test
@@ -91,15 +91,14 @@ final class ScenarioSummaryTest {
   }
 
   private static SimReport fired(int runs, int nodes, Map<String, Integer> faults, int buggified) {
-    List<ScenarioResult> results = new ArrayList<>();
+    List<RunResult> results = new ArrayList<>();
     for (int seed = 1; seed <= runs; seed++) {
       Map<String, Object> figures = Map.of("faults", faults, "buggify", Map.of("point", buggified));
-      results.add(
-          new ScenarioResult(MembershipScenario.NAME, seed, nodes, "", 1, 1, figures, List.of()));
+      results.add(RunResult.of(seed, RunResult.Verdict.PASSED).with(figures));
     }
-    ScenarioPlan plan =
-        new ScenarioPlan(
-            SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), Draws.ALL);
-    return new ScenarioSummary(plan, results, 1).report();
+    TargetPlan plan =
+        new ScenarioTarget(SimScenario.MEMBERSHIP, null, Duration.ZERO, true, List.of(), false)
+            .plan(nodes, Draws.ALL);
+    return new ScenarioTotals(plan, results, 1).report();
   }
 }

@@ -4,8 +4,9 @@ import static dev.dcore.sim.cluster.MembershipScenario.MUST_AGREE;
 
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.sim.campaign.seeds.FinalReport;
-import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.campaign.runner.TargetPlan;
+import dev.dcore.sim.scenario.RunResult;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,10 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Judges and reports a *campaign*, which runs a built-in scenario with many seeds. A campaign
-/// fails if any run fails. It also fails if it tested too little: either some kind of fault never
-/// occurred, or too few runs checked that the nodes agree on the stable membership view.
-public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double wallSeconds) {
+/// Adds up the counters of a built-in scenario's runs. Its campaign fails not only if a run fails,
+/// but also if it tested too little: either some kind of fault never occurred, or too few runs
+/// checked that the nodes agree on the stable membership view.
+public record ScenarioTotals(TargetPlan plan, List<RunResult> results, double wallSeconds) {
   /// Coverage checks, such as whether every kind of fault occurred, apply only to campaigns with at
   /// least this many runs.
   private static final int COVERAGE_RUNS_MIN = 50;
@@ -41,16 +42,13 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
   /// whenever one node stays down.
   private static final int MUST_AGREE_NODES = 3;
 
-  /// Maximum number of violations listed per seed. Replaying the seed shows all of them.
-  private static final int VIOLATIONS_LISTED = 3;
-
   boolean passed() {
     return failed().isEmpty()
         && OPTIONAL_EVENTS.containsAll(neverFired())
         && hasAgreementCoverage();
   }
 
-  public List<ScenarioResult> failed() {
+  private List<RunResult> failed() {
     return results().stream().filter(result -> !result.passed()).toList();
   }
 
@@ -67,7 +65,11 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
   /// Faults and buggify points that should have fired and did not.
   List<String> neverFired() {
     // Full coverage is not expected if there are few runs, or if options disable some faults.
-    if (results().size() < COVERAGE_RUNS_MIN || !plan.allowsAllFaults()) {
+    ScenarioTarget target = ScenarioTarget.of(plan);
+    if (results().size() < COVERAGE_RUNS_MIN
+        || Duration.ZERO.equals(target.faults())
+        || !target.settled().isEmpty()
+        || plan.draws().only() != null) {
       return List.of();
     }
     boolean nodesEnough = (long) results().size() * plan.nodes() >= COVERAGE_NODE_RUNS_MIN;
@@ -105,7 +107,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
 
   private Map<String, Long> sum(String figure) {
     Map<String, Long> sum = new LinkedHashMap<>();
-    for (ScenarioResult result : results()) {
+    for (RunResult result : results()) {
       if (result.figures().get(figure) instanceof Map<?, ?> fired) {
         fired.forEach(
             (kind, count) -> {
@@ -118,22 +120,22 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
     return sum;
   }
 
+  /// Reports the totals. The campaign's summary describes the failures.
   public SimReport report() {
-    return report(passed());
-  }
-
-  /// Reports a campaign that has been judged by another rule.
-  public SimReport report(boolean passes) {
+    if (results.isEmpty()) {
+      return new SimReport(false, new JsonObject().with("runs", 0), ""); // A signal came early.
+    }
+    boolean passes = passed();
     ScenarioReport.Totals totals =
         new ScenarioReport.Totals(
-            plan.scenario().word(),
+            plan.target().name(),
             results.getFirst().seed(),
             results.size(),
             plan.nodes(),
             traceHash(),
-            results.stream().mapToDouble(ScenarioResult::virtualSeconds).sum(),
+            results.stream().mapToDouble(RunResult::seconds).sum(),
             wallSeconds,
-            results.stream().mapToLong(ScenarioResult::events).sum());
+            results.stream().mapToLong(RunResult::events).sum());
     return totals
         .report(passes, text(totals, passes))
         .with("faults", faults())
@@ -144,14 +146,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
         .with("failed", failed().stream().map(this::failure).toList());
   }
 
-  /// Reports a campaign that a signal interrupted, possibly before any run finished.
-  public SimReport interrupted() {
-    SimReport soFar =
-        results.isEmpty() ? new SimReport(false, new JsonObject().with("runs", 0), "") : report();
-    return soFar.withVerdict(false).with("incomplete", true).append(FinalReport.INTERRUPTED);
-  }
-
-  private JsonObject failure(ScenarioResult result) {
+  private JsonObject failure(RunResult result) {
     return new JsonObject()
         .with("seed", result.seed())
         .with("violations", result.violations())
@@ -164,7 +159,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
         String.format(
             Locale.ROOT,
             "%s, %d nodes, seeds %d to %d: %s, %d of %d runs passed\n",
-            plan.scenario().word(),
+            plan.target().name(),
             plan.nodes(),
             results().getFirst().seed(),
             results().getLast().seed(),
@@ -186,10 +181,6 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
               mustAgree(),
               mustAgree() + needNotAgree(),
               hasAgreementCoverage() ? "" : ": too few to test it"));
-    }
-    for (ScenarioResult result : failed()) {
-      List<String> listed = result.violations().stream().limit(VIOLATIONS_LISTED).toList();
-      text.append(ScenarioReport.failure(plan, result.seed(), listed));
     }
     return text.toString();
   }
@@ -216,7 +207,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
 
   /// One fingerprint for all runs.
   private String traceHash() {
-    int hash = Objects.hash(results().stream().map(ScenarioResult::traceHash).toArray());
+    int hash = Objects.hash(results().stream().map(RunResult::traceHash).toArray());
     return String.format("%08x", hash);
   }
 }

@@ -6,33 +6,54 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.samples.Stock;
+import dev.dcore.sim.campaign.seeds.SeedProperties;
+import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.program.History;
 import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedClient;
 import dev.dcore.sim.runtime.ParallelSeeds;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.service.SimulatedCluster;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
-class SeedsReviewTest {
+// It captures standard error.
+@Isolated
+class SeedsCampaignTest {
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private boolean isWaiting;
-  private boolean isReplay;
+  private final Properties properties = new Properties();
+
+  @BeforeEach
+  void buildIn(@TempDir Path directory) {
+    properties.setProperty("user.dir", directory.toString());
+  }
 
   static final class WithSetUp {
     @BeforeEach
@@ -48,9 +69,14 @@ class SeedsReviewTest {
   }
 
   private String review(Object test, ParallelSeeds.Property property) {
-    List<Object> instances = List.of(test);
-    new SeedsReview("A.b", instances, new PrintStream(log, true, StandardCharsets.UTF_8), isReplay)
-        .check(List.of(1L, 2L, 3L, 4L), _ -> "", new GuardedProperty(instances, property));
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      new SeedsCampaign(List.of(test), "b", properties)
+          .run(new SeedProperties(properties).seeds(1, 4), property, "");
+    } finally {
+      System.setErr(original);
+    }
     return log.toString(StandardCharsets.UTF_8);
   }
 
@@ -70,14 +96,14 @@ class SeedsReviewTest {
   @Test
   void preemptedThreadsGetOnlyASummary() {
     assertContains(
-        "^dcore: A.b, seeds 1 to 4: all 4 runs pass",
+        "^dcore: Object.b, seeds 1 to 4: all 4 runs pass",
         reviewRuns(new Object(), () -> Simulated.launch(Stock.Correct.class.getName())));
   }
 
   @Test
   void aThreadThatCannotBePreemptedIsNamed() {
     assertContains(
-        "SeedsReviewTest.java:\\d+ starts a thread that cannot be preempted.*@SimulatedTest",
+        "SeedsCampaignTest.java:\\d+ starts a thread that cannot be preempted.*@SimulatedTest",
         reviewRuns(new Object(), new Threaded()::main));
   }
 
@@ -119,7 +145,7 @@ class SeedsReviewTest {
   }
 
   @Test
-  void aHistoryIsCheckedAndItsReplayIsExplained() {
+  void aHistoryIsCheckedAndExplained() {
     Simulated.Program forgets =
         () -> {
           Register<Integer> stock = Register.of("stock", 0);
@@ -127,8 +153,7 @@ class SeedsReviewTest {
         };
 
     assertContains("(?s)not linearizable.*the calls that conflict", failureOf(forgets));
-    isReplay = true;
-    assertContains("main calls read -> 0 \\(SeedsReviewTest.java", failureOf(forgets));
+    assertContains("main calls read -> 0 \\(SeedsCampaignTest.java", failureOf(forgets));
   }
 
   @Test
@@ -142,12 +167,91 @@ class SeedsReviewTest {
   }
 
   @Test
-  void theReplayOfAHangKeepsItsStacks() {
-    isReplay = true;
+  void theReportOfAHangHasItsStacks() throws IOException {
+    assertContains("waits in Semaphore.acquire", failureOf(() -> new Semaphore(0).acquire()));
+    assertContains("\n\\s+at \\S+Semaphore.acquire", Files.readString(report("txt")));
+  }
+
+  private Path report(String extension) {
+    return Path.of(
+        properties.getProperty("user.dir"),
+        "target",
+        "dcore-reports",
+        "java.lang.Object.b." + extension);
+  }
+
+  private static void needsAllNodes(long seed) {
+    SimulatedCluster cluster = SimulatedCluster.start(seed, 3);
+    cluster.onlyFaults(FaultKind.CRASH, FaultKind.PAUSE, FaultKind.LOSS);
+    cluster.always("all nodes run", () -> cluster.nodes().stream().allMatch(SimProcess::running));
+    cluster.runWithFaults(Duration.ofSeconds(20));
+  }
+
+  @Test
+  void aFailingClusterIsShrunkAndDrawn() throws IOException {
+    ParallelSeeds.Property property = SeedsCampaignTest::needsAllNodes;
+    String failure =
+        assertThrows(AssertionError.class, () -> review(new Object(), property)).getMessage();
+
+    assertContains("fails with this alone:\n.*is killed", failure);
+    assertTrue(Files.exists(report("html")));
+    assertContains("(?s), shrunk\n.*all nodes run", Files.readString(report("txt")));
+    Matcher shrunk =
+        Pattern.compile("again, shrunk: .* -Ddcore.seed=(\\d+) '?-Ddcore.seeds.only=([^'\\s]+)")
+            .matcher(failure);
+    assertTrue(shrunk.find(), failure);
+    properties.setProperty("dcore.seed", shrunk.group(1));
+    properties.setProperty("dcore.seeds.only", shrunk.group(2));
+    assertContains(
+        "faults: crash 1\n",
+        assertThrows(AssertionError.class, () -> review(new Object(), property)).getMessage());
+    properties.setProperty("dcore.seeds.only", "none");
+    assertContains(": pass", review(new Object(), property));
+    assertFalse(Files.exists(report("html")));
+  }
+
+  @Test
+  void onlyAFailedSimulationIsRepeated() {
+    Queue<Long> calls = new ConcurrentLinkedQueue<>();
+    review(new Object(), seed -> calls.add(SimulatedCluster.start(seed, 1).simulation().seed()));
+    assertThrows(
+        AssertionError.class, () -> review(new Object(), seed -> assertFalse(calls.add(seed))));
+
+    assertEquals(List.of(1L, 1L, 2L, 2L, 3L, 3L, 4L, 4L), calls.stream().sorted().toList());
+  }
+
+  @Test
+  void aFailureThatDoesNotRepeatIsStillShown() {
+    Set<Long> seen = ConcurrentHashMap.newKeySet();
+    ParallelSeeds.Property once =
+        seed -> {
+          var _ = SimulatedCluster.start(seed, 1);
+          assertFalse(seen.add(seed), "used up");
+        };
 
     assertContains(
-        "(?s)waits in Semaphore.acquire.*\n\\s+at \\S+Semaphore.acquire",
-        failureOf(() -> new Semaphore(0).acquire()));
+        "(?s)used up.*again: .*two different runs",
+        assertThrows(AssertionError.class, () -> review(new Object(), once)).getMessage());
+  }
+
+  @Test
+  void aWarningOfOneSeedNamesIt() {
+    String printed =
+        review(
+            new Object(),
+            seed ->
+                Simulated.run(
+                    seed,
+                    () ->
+                        SimulatedClient.run(
+                            2,
+                            _ -> {
+                              if (seed == 3) {
+                                throw new IOException("full");
+                              }
+                            })));
+
+    assertContains("warning: in 1 of 4 runs, first with seed 3, .* failed in every round", printed);
   }
 
   @Test
@@ -160,7 +264,6 @@ class SeedsReviewTest {
         throw new IllegalStateException();
       }
     }
-    isReplay = true;
     Simulated.Program ignores =
         () ->
             new FutureTask<>(
@@ -197,7 +300,7 @@ class SeedsReviewTest {
         };
 
     assertContains(
-        "^dcore: warning: A.b: no fault could be injected", reviewRuns(new Object(), program));
+        "^dcore: warning: no fault could be injected", reviewRuns(new Object(), program));
   }
 
   @Test

@@ -11,8 +11,10 @@ import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 // It sets a system property, and other runs could evict its classes from the pool.
 @Isolated
 @Tag("slow")
-final class GuardedPropertyTest {
+final class SeedsReuseTest {
   private final List<Long> calls = new ArrayList<>();
 
   /// Stands for a static registry that no reset reaches.
@@ -59,35 +61,38 @@ final class GuardedPropertyTest {
   }
 
   /// Runs three seeds, with a used copy of the process's class in the pool.
-  private List<Long> failingSeeds(Object test, ParallelSeeds.Property method) throws Throwable {
-    new GuardedProperty(List.of(), this::findsOldState).check(0);
+  private List<Long> failingSeeds(Object test, ParallelSeeds.Property method) {
+    boolean _ = passes(new Object(), 0, this::findsOldState);
     calls.clear();
-    GuardedProperty guarded = new GuardedProperty(List.of(test), method);
-    List<Long> failing = new ArrayList<>();
-    for (long seed = 1; seed <= 3; seed++) {
-      try {
-        guarded.check(seed);
-      } catch (AssertionError _) {
-        failing.add(seed);
-      }
+    return Stream.of(1L, 2L, 3L).filter(seed -> !passes(test, seed, method)).toList();
+  }
+
+  private static boolean passes(Object test, long seed, ParallelSeeds.Property method) {
+    Properties properties = new Properties();
+    properties.setProperty("dcore.seeds.shrink", "0");
+    properties.setProperty("dcore.seeds.quiet", "true");
+    try {
+      new SeedsCampaign(List.of(test), "reuses", properties).run(List.of(seed), method, "");
+      return true;
+    } catch (AssertionError _) {
+      return false;
     }
-    return failing;
   }
 
   @Test
-  void aLeakCausesNoFailure() throws Throwable {
+  void aLeakCausesNoFailure() {
     assertEquals(List.of(), failingSeeds(new Object(), seed -> assertFalse(findsOldState(seed))));
     assertTrue(calls.size() > 3, calls::toString);
   }
 
   @Test
-  void aLeakHidesNoFailure() throws Throwable {
+  void aLeakHidesNoFailure() {
     assertEquals(
         List.of(1L, 2L, 3L), failingSeeds(new Object(), seed -> assertTrue(findsOldState(seed))));
   }
 
   @Test
-  void aMethodThatCannotBeRepeatedStillPasses() throws Throwable {
+  void aMethodThatCannotBeRepeatedStillPasses() {
     ParallelSeeds.Property once =
         seed -> {
           boolean _ = findsOldState(seed);
@@ -99,14 +104,14 @@ final class GuardedPropertyTest {
   }
 
   @Test
-  void aClassThatMayCheckTotalsRunsEachSeedOnceOnFreshClasses() throws Throwable {
+  void aClassThatMayCheckTotalsRunsEachSeedOnceOnFreshClasses() {
     assertEquals(
         List.of(), failingSeeds(new WithTotals(), seed -> assertFalse(findsOldState(seed))));
     assertEquals(List.of(1L, 2L, 3L), calls);
   }
 
   @Test
-  void thePropertyTurnsReuseOff() throws Throwable {
+  void thePropertyTurnsReuseOff() {
     System.setProperty(Reuse.PROPERTY, "false");
 
     assertEquals(List.of(), failingSeeds(new Object(), seed -> assertFalse(findsOldState(seed))));
@@ -128,7 +133,7 @@ final class GuardedPropertyTest {
   }
 
   @Test
-  void noParallelRunGetsTheClassesOfAMethodThatHasNotReturned() throws Throwable {
+  void noParallelRunGetsTheClassesOfAMethodThatHasNotReturned() {
     System.setProperty(Reuse.PROPERTY, "true");
     List<Boolean> shared = new ArrayList<>();
     ParallelSeeds.Property method =
@@ -139,7 +144,7 @@ final class GuardedPropertyTest {
           shared.add(own.equals(registry.getLast()));
         };
 
-    new GuardedProperty(List.of(), method).check(1);
+    assertTrue(passes(new Object(), 1, method));
 
     assertFalse(shared.getFirst());
   }
