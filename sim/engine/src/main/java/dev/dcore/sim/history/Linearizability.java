@@ -40,8 +40,8 @@ public final class Linearizability {
     long steps = 0;
     Verdict undecided = null;
     for (Map.Entry<Object, List<Operation<I, O>>> part : parts(model, history).entrySet()) {
-      Search<S, I, O> search = new Search<>(model, part.getValue(), stepsMax - steps);
-      Search.Result result = search.run();
+      Search<S, I, O> search = new Search<>(model, part.getValue(), null);
+      Search.Result result = search.run(model.initial(), stepsMax - steps);
       steps += search.steps();
       switch (result) {
         case LINEARIZABLE -> {}

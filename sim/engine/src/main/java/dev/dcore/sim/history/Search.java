@@ -1,9 +1,11 @@
 package dev.dcore.sim.history;
 
-import dev.dcore.kernel.base.Invariant;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,18 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// This is the depth-first search of Wing and Gong ("Testing and verifying concurrent objects",
 /// JPDC 1993). It builds the linearization by appending (*placing*) one operation at a time and
 /// applying it to the model. An operation may be placed next if no remaining operation returned
-/// before it was invoked. The search backtracks when it reaches the return event of an operation
-/// that it has not placed.
+/// before it was invoked. The search backtracks when it has tried all of those.
 ///
 /// It uses Lowe's memoization ("Testing for linearizability", CCPE 2017): it never explores the
 /// same set of placed operations with the same model state twice. As in Porcupine, the remaining
 /// events form a linked list ([Timeline]).
 ///
-/// Operations with an unknown outcome are treated as returning after all others. The search
-/// succeeds when it reaches such a return, because every completed operation has been placed, and
-/// the rest may never have happened.
+/// Operations with an unknown outcome may never have happened. The search tries them last, and
+/// succeeds once it has placed every completed operation.
 ///
-/// Invariant: [#order] respects real-time order, and is a valid execution of the model.
+/// Invariant: [#path] respects real-time order, and is a valid execution of the model.
 final class Search<S, I, O> {
   enum Result {
     LINEARIZABLE,
@@ -31,23 +31,49 @@ final class Search<S, I, O> {
     OUT_OF_STEPS
   }
 
-  /// A set of placed operations, and the state that results.
+  /// A set of placed operations that have completed, and the state that results.
   private record Configuration<S>(PlacedSet.Key placed, S state) {}
 
-  /// A placed operation, and the state to restore when backtracking.
-  private record Placement<S>(int operation, S before) {}
+  /// A point of the search.
+  private final class Frame {
+    /// The operation that led here, or -1 at the start.
+    final int operation;
+
+    final S state;
+
+    /// The placed operations with an unknown outcome, as a set of their [#ranks].
+    final BigInteger unknown;
+
+    final int[] next;
+    int tried;
+
+    Frame(int operation, S state, BigInteger unknown) {
+      this.operation = operation;
+      this.state = state;
+      this.unknown = unknown;
+      int[] invoked = timeline.invoked();
+      this.next = overwrites == null ? invoked : overwrites.worthTrying(state, invoked);
+    }
+  }
 
   private final SequentialModel<S, I, O> model;
   private final List<Operation<I, O>> operations;
-  private final long stepsMax;
+  private final @Nullable Overwrites<S, I, O> overwrites;
   private final Timeline timeline;
   private final PlacedSet placed;
-  private final Set<Configuration<S>> explored = new LinkedHashSet<>();
+
+  /// Numbers the operations with an unknown outcome.
+  private final Map<Integer, Integer> ranks = new LinkedHashMap<>();
+
+  /// For each configuration, the unknown operations with which it was first explored.
+  private final Map<Configuration<S>, BigInteger> explored = new LinkedHashMap<>();
+
+  private final Set<Map.Entry<Configuration<S>, BigInteger>> exploredAgain = new LinkedHashSet<>();
 
   /// The partial linearization, which is also the backtracking stack.
-  private final List<Placement<S>> order = new ArrayList<>();
+  private final List<Frame> path = new ArrayList<>();
 
-  /// The number of completed operations in [#order], and in [#longest].
+  /// The number of completed operations in [#path], and in [#longest].
   private int completed;
 
   private int completedInLongest = -1;
@@ -58,12 +84,21 @@ final class Search<S, I, O> {
   /// Prepares a search.
   ///
   /// @param operations the history's operations, sorted by invocation time
-  Search(SequentialModel<S, I, O> model, List<Operation<I, O>> operations, long stepsMax) {
+  Search(
+      SequentialModel<S, I, O> model,
+      List<Operation<I, O>> operations,
+      @Nullable Overwrites<S, I, O> overwrites) {
     this.model = model;
     this.operations = operations;
-    this.stepsMax = stepsMax;
+    this.overwrites = overwrites;
     this.timeline = new Timeline(operations);
     this.placed = new PlacedSet(operations.size());
+    for (int i = 0; i < operations.size(); i++) {
+      if (!operations.get(i).returned()) {
+        ranks.put(i, ranks.size());
+        placed.add(i); // A gap would make the set's keys long.
+      }
+    }
   }
 
   long steps() {
@@ -82,80 +117,83 @@ final class Search<S, I, O> {
     return stuck;
   }
 
-  Result run() {
-    S state = model.initial();
-    int event = timeline.first();
-    while (event != Timeline.END) {
-      int operation = timeline.operation(event);
-      if (timeline.isInvocation(event)) {
+  /// Returns the linearization that the search has found, as indexes of the operations.
+  List<Integer> order() {
+    return path.stream().skip(1).map(frame -> frame.operation).toList();
+  }
+
+  /// Returns the state after each operation of [#order].
+  List<S> states() {
+    return path.stream().skip(1).map(frame -> frame.state).toList();
+  }
+
+  Result run(S initial, long stepsMax) {
+    path.add(new Frame(-1, initial, BigInteger.ZERO));
+    while (completed < operations.size() - ranks.size()) {
+      Frame last = path.getLast();
+      if (last.tried < last.next.length) {
         if (steps >= stepsMax) {
           return Result.OUT_OF_STEPS;
         }
-        S after = tryPlace(state, operation);
-        if (after == null) {
-          event = timeline.next(event);
-        } else {
-          order.add(new Placement<>(operation, state));
-          completed += operations.get(operation).returned() ? 1 : 0;
-          // Take the operation's events out of the list. Backtracking puts them back with `unlift`.
-          timeline.lift(operation);
-          state = after;
-          event = timeline.first();
-        }
-      } else if (!operations.get(operation).returned()) {
-        return Result.LINEARIZABLE;
-      } else {
-        recordDeadEnd(operation);
-        if (order.isEmpty()) {
-          return Result.NOT_LINEARIZABLE;
-        }
-        Placement<S> last = order.removeLast();
-        state = last.before;
-        completed -= operations.get(last.operation).returned() ? 1 : 0;
+        tryPlace(last, last.next[last.tried++]);
+        continue;
+      }
+      if (completed > completedInLongest) {
+        completedInLongest = completed;
+        longest = order();
+        stuck = timeline.invoked()[0];
+      }
+      if (path.size() == 1) {
+        return Result.NOT_LINEARIZABLE;
+      }
+      path.removeLast();
+      timeline.unlift(last.operation);
+      if (operations.get(last.operation).returned()) {
         placed.remove(last.operation);
-        timeline.unlift(last.operation);
-        event = timeline.next(timeline.invocation(last.operation));
+        completed--;
       }
     }
     return Result.LINEARIZABLE;
   }
 
-  /// Places an operation and returns the new state. Returns null if the model rejects the operation
-  /// or the resulting configuration was already explored.
-  private @Nullable S tryPlace(S state, int operation) {
+  /// Places an operation, unless the model rejects it or that can lead to nothing new.
+  private void tryPlace(Frame last, int operation) {
     steps++;
     Operation<I, O> next = operations.get(operation);
-    S after = model.apply(state, next.input(), next.output());
+    S after = model.apply(last.state, next.input(), next.output());
     // An operation with an unknown outcome and no effect need not be placed at all.
-    if (after == null || (!next.returned() && after.equals(state))) {
-      return null;
+    if (after == null
+        || (!next.returned() && after.equals(last.state))
+        || makesTheLastRedundant(next, after)) {
+      return;
     }
-    if (makesTheLastRedundant(next, after)) {
-      return null;
+    Integer rank = ranks.get(operation);
+    BigInteger unknown = rank == null ? last.unknown : last.unknown.setBit(rank);
+    if (rank == null) {
+      placed.add(operation);
     }
-    placed.add(operation);
-    if (!explored.add(new Configuration<>(placed.key(), after))) {
+    if (isNew(new Configuration<>(placed.key(), after), unknown)) {
+      timeline.lift(operation);
+      completed += rank == null ? 1 : 0;
+      path.add(new Frame(operation, after, unknown));
+    } else if (rank == null) {
       placed.remove(operation);
-      return null;
     }
-    return after;
+  }
+
+  /// A path that has used fewer unknown operations can continue in every way that this one can.
+  private boolean isNew(Configuration<S> configuration, BigInteger unknown) {
+    BigInteger first = explored.putIfAbsent(configuration, unknown);
+    return first == null
+        || (first.andNot(unknown).signum() != 0
+            && exploredAgain.add(Map.entry(configuration, unknown)));
   }
 
   /// Returns whether the last placed operation has an unknown outcome, and `next` would give the
   /// same state without it. The search also tries that order, which keeps the operation for later.
   /// Otherwise it would try each subset of the writes that failed during an outage.
   private boolean makesTheLastRedundant(Operation<I, O> next, S after) {
-    return !order.isEmpty()
-        && !operations.get(order.getLast().operation).returned()
-        && after.equals(model.apply(order.getLast().before, next.input(), next.output()));
-  }
-
-  private void recordDeadEnd(int unplaced) {
-    if (completed > completedInLongest) {
-      completedInLongest = completed;
-      longest = order.stream().map(Placement::operation).toList();
-      stuck = unplaced;
-      Invariant.check(!longest.contains(unplaced), "the stuck operation was already placed");
-    }
+    return ranks.containsKey(path.getLast().operation)
+        && after.equals(model.apply(path.get(path.size() - 2).state, next.input(), next.output()));
   }
 }

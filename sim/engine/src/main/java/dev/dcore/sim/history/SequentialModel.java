@@ -1,6 +1,8 @@
 package dev.dcore.sim.history;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The sequential specification of an object: how it behaves when operations run one at a time. A
@@ -11,6 +13,29 @@ import org.jspecify.annotations.Nullable;
 /// @param <O> the output of an operation
 @ExtensionPoint
 public interface SequentialModel<S, I, O> {
+  /// Returns the model of a register, a single variable. Each request is answered with the value
+  /// that it leaves there: a read with the latest value, and a write with its own.
+  ///
+  /// ```java
+  /// SequentialModel.register(0L, request -> request instanceof Write(long value) ? value : null)
+  /// ```
+  ///
+  /// @param written returns the value that a request writes, or null for a read
+  static <I, V> SequentialModel<V, I, V> register(V initial, Function<I, @Nullable V> written) {
+    return new SequentialModel<>() {
+      @Override
+      public V initial() {
+        return initial;
+      }
+
+      @Override
+      public @Nullable V apply(V before, I request, @Nullable V answer) {
+        V after = Objects.requireNonNullElse(written.apply(request), before);
+        return answer == null || answer.equals(after) ? after : null;
+      }
+    };
+  }
+
   /// Returns the object's state before the first operation.
   S initial();
 

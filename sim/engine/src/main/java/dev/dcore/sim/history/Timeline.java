@@ -1,6 +1,8 @@
 package dev.dcore.sim.history;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /// The invocations and returns of a history in time order, as a doubly linked list. Both events of
@@ -12,18 +14,19 @@ import java.util.List;
 /// exist.
 final class Timeline {
   /// The sentinel after the last event.
-  static final int END = 0;
+  private static final int END = 0;
 
   // The links of the list, indexed by event. Event 0 is the sentinel. The invocation of operation
   // `i` is event `2 * i + 1`, and its return is event `2 * i + 2`.
   private final int[] next;
   private final int[] previous;
+  private final long[] times;
 
   Timeline(List<? extends Operation<?, ?>> operations) {
     int events = 2 * operations.size();
     next = new int[events + 1];
     previous = new int[events + 1];
-    long[] times = new long[events + 1];
+    times = new long[events + 1];
     Integer[] order = new Integer[events];
     for (int i = 0; i < operations.size(); i++) {
       times[1 + 2 * i] = operations.get(i).invokedNanos();
@@ -45,35 +48,30 @@ final class Timeline {
     link(last, END);
   }
 
-  int first() {
-    return next[END];
+  /// Returns the operations that were invoked before the first return, in the order of their
+  /// returns. That is the likeliest order of their effects.
+  int[] invoked() {
+    List<Integer> invoked = new ArrayList<>();
+    for (int event = next[END]; isInvocation(event); event = next[event]) {
+      invoked.add(event / 2);
+    }
+    invoked.sort(Comparator.comparingLong(operation -> times[2 + 2 * operation]));
+    return invoked.stream().mapToInt(Integer::intValue).toArray();
   }
 
-  int next(int event) {
-    return next[event];
-  }
-
-  boolean isInvocation(int event) {
+  private static boolean isInvocation(int event) {
     return (event & 1) == 1;
   }
 
-  int operation(int event) {
-    return (event - 1) / 2;
-  }
-
-  int invocation(int operation) {
-    return 1 + 2 * operation;
-  }
-
   void lift(int operation) {
-    int invocation = invocation(operation);
+    int invocation = 1 + 2 * operation;
     link(previous[invocation], next[invocation]);
     link(previous[invocation + 1], next[invocation + 1]);
   }
 
   /// Restores the operation that was lifted last.
   void unlift(int operation) {
-    int invocation = invocation(operation);
+    int invocation = 1 + 2 * operation;
     restore(invocation + 1);
     restore(invocation);
   }

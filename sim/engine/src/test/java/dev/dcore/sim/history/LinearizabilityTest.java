@@ -12,7 +12,10 @@ import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -161,6 +164,74 @@ final class LinearizabilityTest {
     boolean explained = Linearizability.check(MODEL, made) instanceof Verdict.Linearizable;
     assertEquals(anyOrder(MODEL.initial(), made), explained, made::toString);
     (explained ? explainedCount : unexplainedCount).incrementAndGet();
+  }
+
+  /// The shortcuts for registers, and the check of a growing history, give the same verdicts.
+  @Test
+  void everyKindOfSearchAgreesWithTryingEveryOrder() {
+    int explained = 0;
+    int shortened = 0;
+    for (long seed = 0; seed < 3_000; seed++) {
+      Choices choices = Choices.seeded(seed, "history");
+      Choice change = choices.choice("change");
+      boolean onlyOverwrites = seed % 4 > 0;
+      List<Operation<Input, Output>> made = new ArrayList<>();
+      for (Operation<Input, Output> each : generate(choices, "k", 4, 9)) {
+        if (onlyOverwrites && each.input() instanceof Input.CompareAndSet) {
+          continue;
+        }
+        boolean isRead = each.input() instanceof Input.Get;
+        made.add(
+            isRead && change.chance(0.3)
+                ? answering(each, "v" + change.below(6))
+                : change.chance(0.15)
+                    ? Operation.unknown(each.client(), each.input(), each.invokedNanos())
+                    : each);
+      }
+      made.sort(Comparator.comparingLong(Operation::invokedNanos));
+      boolean expected = anyOrder(MODEL.initial(), made);
+      var overwrites = Overwrites.of(MODEL, MODEL.initial(), made);
+      Search.Result result = new Search<>(MODEL, made, overwrites).run(MODEL.initial(), 1_000_000);
+
+      assertEquals(expected, result == Search.Result.LINEARIZABLE, made::toString);
+      assertEquals(expected, passesWhileItGrows(made), made::toString);
+      explained += expected ? 1 : 0;
+      shortened += overwrites == null ? 0 : 1;
+    }
+    assertTrue(
+        explained > 500 && explained < 2_500 && shortened > 2_000, explained + " " + shortened);
+  }
+
+  private static boolean passesWhileItGrows(List<Operation<Input, Output>> made) {
+    var growing = new GrowingHistory<>(MODEL, 1_000_000);
+    Map<Operation<Input, Output>, GrowingHistory<KeyValueModel.Value, Input, Output>.Call> calls =
+        new LinkedHashMap<>();
+    for (long now = 0; now < 300; now++) {
+      for (Operation<Input, Output> each : made) {
+        if (each.invokedNanos() == now) {
+          calls.put(each, growing.invoked(each.client(), each.input(), now));
+        }
+      }
+      for (var call : calls.entrySet()) {
+        Output output = call.getKey().output();
+        if (output != null
+            && call.getKey().returnedNanos() == now
+            && !(call.getValue().returned(output, now) instanceof Verdict.Linearizable)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  @Test
+  void aWriteThatWasReadCannotBeRefusedLater() {
+    var growing = new GrowingHistory<>(MODEL, 1_000);
+    var write = growing.invoked(1, new Input.Put("k", "a"), 1);
+    var read = growing.invoked(2, new Input.Get("k"), 2);
+
+    assertInstanceOf(Verdict.Linearizable.class, read.returned(new Output.Found("a"), 3));
+    assertInstanceOf(Verdict.Violation.class, write.refused());
   }
 
   @AfterAll

@@ -39,25 +39,25 @@ public final class Answers<S, I> implements SequentialModel<S, I, Object> {
 
   private final SequentialModel<S, I, Object> model;
   private final Set<Object> values = new LinkedHashSet<>();
-  private final boolean hasValues;
+  private boolean hasValues;
   private final Map<List<Object>, Boolean> expectsValue = new LinkedHashMap<>();
 
   /// @param history operations whose outputs come from [#of]
   @SuppressWarnings("unchecked") // The model gets only answers of its own protocol.
   public Answers(SequentialModel<S, I, ?> model, List<Operation<I, Object>> history) {
     this.model = (SequentialModel<S, I, Object>) model;
-    for (Operation<I, Object> each : history) {
-      if (each.output() != null && each.output() != Null.ANSWER) {
-        values.add(each.output());
-      }
-    }
-    this.hasValues = !values.isEmpty();
-    history.forEach(each -> addArguments(each.input()));
+    history.forEach(each -> add(each.input(), each.output()));
   }
 
-  /// A write may answer `ok`, so its value is only in the request. A zero could mean "absent".
-  private void addArguments(I request) {
-    values.addAll(arguments(request).values());
+  /// Adds an operation of the history. The model may then reject null where it has accepted it.
+  public void add(I input, @Nullable Object output) {
+    if (output != null && output != Null.ANSWER) {
+      values.add(output);
+      hasValues = true;
+    }
+    // A write may answer `ok`, so its value is only in the request. A zero could mean "absent".
+    values.addAll(arguments(input).values());
+    expectsValue.clear();
   }
 
   /// Returns the components of a record by name, without those that are null, empty or zero.
