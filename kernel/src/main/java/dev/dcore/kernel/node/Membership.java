@@ -49,6 +49,7 @@ final class Membership {
   private final Loop loop;
   private final Steps steps;
   private final Consumer<MemberEvent> onMemberChanged;
+  private final Consumer<StableView> onViewChanged;
   private final Swim swim;
   private final Stable stable;
   private final ClusterIdGuard clusterIdGuard;
@@ -74,10 +75,12 @@ final class Membership {
       ViewFactory views,
       Steps steps,
       Consumer<ClusterIds> saveClusterIds,
-      Consumer<MemberEvent> onMemberChanged) {
+      Consumer<MemberEvent> onMemberChanged,
+      Consumer<StableView> onViewChanged) {
     this.loop = loop;
     this.steps = steps;
     this.onMemberChanged = onMemberChanged;
+    this.onViewChanged = onViewChanged;
     this.swim = new Swim(config.swim(), config.settings(), choices.of("swim"), claims);
     this.stable = new Stable(swim, choices.of("stable"), views);
     this.clusterIdGuard =
@@ -280,6 +283,7 @@ final class Membership {
       case StableEffect.ViewChanged(StableView view, boolean member) -> {
         toSwim(new SwimInput.StableMark(view.mark()));
         loop.deliver(new Delivery.StableViewChanged(view, member));
+        onViewChanged.accept(view);
       }
       case StableEffect.Trace(StableTrace event) -> loop.trace(event);
     }

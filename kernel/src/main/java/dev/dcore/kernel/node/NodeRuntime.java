@@ -9,6 +9,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
+import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.cluster.stable.ViewFactory;
 import dev.dcore.kernel.cluster.swim.DecodedClaim;
 import dev.dcore.kernel.cluster.swim.Swim;
@@ -151,7 +152,8 @@ public final class NodeRuntime implements Loop {
             views,
             steps,
             boot::saveCluster,
-            this::onMemberChanged);
+            this::onMemberChanged,
+            this::onViewChanged);
     this.swim = membership.swim();
     this.router = membership.router();
     this.seeds = new SeedCheck(this, swim, this::isWrittenOff, router, config.settings().address());
@@ -457,6 +459,10 @@ public final class NodeRuntime implements Loop {
   private void onVoters(VoterList list) {
     former.useVoters(list.voters().stream().map(VoterList.Voter::id).toList());
     services.ask(new Questions.UseVoters(list), _ -> {});
+  }
+
+  private void onViewChanged(StableView view) {
+    services.onStableView(view);
   }
 
   private void onMemberChanged(MemberEvent event) {

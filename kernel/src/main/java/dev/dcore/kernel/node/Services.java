@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -37,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,6 +86,7 @@ final class Services implements Part {
   /// The number of values and key sets that are still being loaded.
   private int pendingLoads;
 
+  private @Nullable StableView view;
   private int createdCount;
   private boolean started;
   private NodeId self = NodeId.NONE;
@@ -170,6 +173,9 @@ final class Services implements Part {
   void startAll(NodeIdentity identity) {
     started = true;
     services.forEach(service -> queue.handle(() -> service.start(identity)));
+    if (view != null) {
+      onStableView(view);
+    }
     deferredQuestions.forEach(this::onConsulted);
     deferredQuestions.clear();
   }
@@ -179,6 +185,13 @@ final class Services implements Part {
     // Earlier events are not needed, because a service reads the current members when it starts.
     if (started) {
       services.forEach(service -> queue.handle(() -> service.onMember(event)));
+    }
+  }
+
+  void onStableView(StableView next) {
+    view = next;
+    if (started) {
+      services.forEach(service -> queue.handle(() -> service.onStableView(next)));
     }
   }
 
@@ -345,6 +358,11 @@ final class Services implements Part {
     @Override
     public @Nullable Member member(NodeId id) {
       return swim.member(id);
+    }
+
+    @Override
+    public Optional<StableView> stableView() {
+      return Optional.ofNullable(view);
     }
 
     @Override

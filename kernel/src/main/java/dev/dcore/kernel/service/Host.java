@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.Remark;
@@ -12,6 +13,7 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.transport.MessageTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,6 +67,13 @@ public interface Host {
   ///
   /// @return null if this node knows no such member
   @Nullable Member member(NodeId id);
+
+  /// Returns the latest stable view that this node knows: the numbered member list on which the
+  /// cluster has agreed. It is empty until the node has joined, and need not contain this node.
+  /// [Service#onStableView] reports changes.
+  default Optional<StableView> stableView() {
+    return Optional.empty();
+  }
 
   /// Returns whether this member is gone for good: an operator has said so, or it is temporary and
   /// has been gone for its grace period. [Service#onMember] gets an event about a listed member

@@ -2,6 +2,7 @@ package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.identity.NodeIdentity;
 
 /// A protocol that runs on a node. A service is a single class that handles the protocol's messages
@@ -33,4 +34,8 @@ public interface Service {
 
   /// Called when a member joins, changes, is suspected, dies or leaves.
   default void onMember(MemberEvent event) {}
+
+  /// Called after [#start] with each stable view that this node learns. A node that has fallen
+  /// behind skips views.
+  default void onStableView(StableView view) {}
 }

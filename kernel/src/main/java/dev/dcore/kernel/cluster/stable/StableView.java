@@ -107,6 +107,11 @@ public final class StableView {
     return members;
   }
 
+  /// Returns the members' ids, in ascending order.
+  public List<NodeId> ids() {
+    return members.stream().map(StableMember::id).toList();
+  }
+
   /// Returns the number of members, which is at least 1.
   public int size() {
     return members.size();

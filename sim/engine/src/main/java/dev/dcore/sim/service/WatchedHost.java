@@ -5,6 +5,7 @@ import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -23,6 +24,7 @@ import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +47,11 @@ record WatchedHost(Host host, Simulation simulation, List<Service> started) impl
     @Override
     public void onMember(MemberEvent event) {
       service.onMember(event);
+    }
+
+    @Override
+    public void onStableView(StableView view) {
+      service.onStableView(view);
     }
   }
 
@@ -105,6 +112,11 @@ record WatchedHost(Host host, Simulation simulation, List<Service> started) impl
   @Override
   public @Nullable Member member(NodeId id) {
     return host.member(id);
+  }
+
+  @Override
+  public Optional<StableView> stableView() {
+    return host.stableView();
   }
 
   @Override

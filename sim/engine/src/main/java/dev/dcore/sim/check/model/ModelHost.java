@@ -11,6 +11,7 @@ import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
+import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -198,6 +200,8 @@ final class ModelHost implements Host {
     boot().started = true;
     NodeIdentity self = new NodeIdentity(id(node), starts);
     services().forEach(service -> later(() -> service.start(self)));
+    StableView view = stableView().orElseThrow();
+    services().forEach(service -> later(() -> service.onStableView(view)));
   }
 
   void onCrash() {
@@ -339,6 +343,14 @@ final class ModelHost implements Host {
     return boot().started
         ? IntStream.concat(IntStream.of(node), others).mapToObj(this::member).toList()
         : List.of();
+  }
+
+  /// The model has one view, which lists the first process of every node.
+  @Override
+  public Optional<StableView> stableView() {
+    Map<NodeId, Long> boots = new TreeMap<>();
+    members().forEach(member -> boots.put(member.id(), 1L));
+    return boots.isEmpty() ? Optional.empty() : Optional.of(StableView.of(1, 1, boots));
   }
 
   @Override
