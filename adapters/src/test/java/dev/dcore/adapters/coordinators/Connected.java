@@ -14,9 +14,14 @@ interface Connected {
 
   Connection other();
 
-  /// Whether the store is etcd or ZooKeeper. Our own stores have every feature of the contract.
+  /// Whether the store is this project's, and so must also serve the requests that are optional.
+  default boolean isBuiltIn() {
+    return store().store().getClass().getName().startsWith("dev.dcore.");
+  }
+
+  /// Whether the store is etcd, ZooKeeper or a user's. Ours have every feature of the contract.
   default boolean isExternal() {
-    return false;
+    return !isBuiltIn();
   }
 
   /// Checks the answer to a request for a feature that an external store may lack.

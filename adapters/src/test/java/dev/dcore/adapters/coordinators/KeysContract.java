@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Deleted;
 import dev.dcore.kernel.store.KvAnswer.Failed;
@@ -153,9 +155,13 @@ interface KeysContract extends Connected {
     store().putAll("a", "b", "c", "d", "e");
     KvMutation part = new KvMutation.DeletePart(store().range(""), 3);
 
-    assertEquals(3, store().execute(Deleted.class, part).keys());
+    assertEquals(3, deleted(part));
     assertEquals(List.of("d", "e"), store().names(store().range("")));
-    assertEquals(2, store().execute(Deleted.class, part).keys());
+    assertEquals(2, deleted(part));
+  }
+
+  private int deleted(KvMutation part) throws ExecutionException {
+    return ((Deleted) Connection.await(store().store().execute(part, Fence.NONE))).keys();
   }
 
   @Test
@@ -377,6 +383,7 @@ interface KeysContract extends Connected {
 
   @Test
   default void theKeyThatWasCreatedBeforeIsFound() throws Exception {
+    assumeTrue(isBuiltIn(), "only the built-in stores need this query");
     // Create the keys out of alphabetical order.
     long[] created = new long[5];
     String[] names = {"c", "a", "e", "b", "d"};

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.dcore.kernel.coordinators.Guarantees;
@@ -50,6 +51,9 @@ interface LeasesContract extends Connected {
     store().put("a", "1", lease);
     store().put("b", "1", lease);
     store().put("b", "2");
+    assumeTrue(
+        isBuiltIn() || !store().store().leaseKeys(lease).isCompletedExceptionally(),
+        "the method is optional");
 
     assertArrayEquals(
         new Object[] {store().key("a")}, store().store().leaseKeys(lease).get().toArray());

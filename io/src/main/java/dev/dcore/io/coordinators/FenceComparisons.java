@@ -69,6 +69,17 @@ public record FenceComparisons(KvStore store, Fence fence) {
   }
 
   CompletableFuture<KvAnswer> execute(KvMutation command) {
+    if (fence.isEmpty()) {
+      return command instanceof KvMutation.DeletePart(KeyRange range, int keysMax)
+          ? store
+              .execute(command)
+              .exceptionallyCompose(
+                  failure ->
+                      ErrorCode.of(failure) == ErrorCode.UNSUPPORTED
+                          ? deletePart(range, keysMax, 0)
+                          : CompletableFuture.failedFuture(failure))
+          : store.execute(command);
+    }
     return switch (command) {
       case KvOp step -> step(step, fence, store::execute);
       case KvMutation.Txn txn ->

@@ -21,8 +21,13 @@ import java.util.concurrent.CompletableFuture;
 /// implements this interface, for example the built-in Raft store, etcd and ZooKeeper. Thread-safe;
 /// no call blocks.
 ///
-/// Every implementation gives the same answers as `Coordinators.memory()`, so compare yours with
-/// that one. A revision is a number that increases with every write.
+/// Every implementation gives the same answers as `Coordinators.memory()`. To test yours, extend
+/// `LinearizableStoreContract` from the test jar of `dcore-adapters`. A revision is a number that
+/// increases with every write.
+///
+/// [KvMutation] and [KvQuery] have more variants than their documentation shows. Fail those with
+/// [ErrorCode#UNSUPPORTED]. Callers then use the documented ones, and only the listing of leases is
+/// unavailable.
 ///
 /// If the store rejects a request for one of the reasons that [KvAnswer.Failed] defines, the future
 /// completes normally with that answer. On any other error the future fails with [KvStoreFailed],
@@ -47,7 +52,7 @@ public interface KvStore extends AutoCloseable {
   /// @hidden
   @Internal
   default CompletableFuture<KvAnswer> execute(KvMutation command, Fence fence) {
-    return fence.isEmpty() ? execute(command) : new FenceComparisons(this, fence).execute(command);
+    return new FenceComparisons(this, fence).execute(command);
   }
 
   /// Atomically adds `amount` to the key's value, which must be a decimal number. As with

@@ -3,7 +3,8 @@ package dev.dcore.io.coordinators;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.errors.ErrorCode;
 
-/// Thrown when a wait times out, because others held the lock or the store did not respond.
+/// Thrown when a wait times out, because others held the lock or the store did not respond or
+/// failed.
 @Api
 public final class NotGranted extends KvStoreFailed {
   private static final long serialVersionUID = 1;
@@ -21,7 +22,7 @@ public final class NotGranted extends KvStoreFailed {
   }
 
   /// Returns true if the wait timed out because others held the lock. Returns false if the store
-  /// did not respond, or if the wait was for a barrier.
+  /// did not respond, or failed with the error in the message, or if the wait was for a barrier.
   public boolean taken() {
     return taken;
   }

@@ -88,6 +88,9 @@ final class ProtocolRunner {
   /// The last error from the store, if there was one.
   volatile @Nullable String lastError;
 
+  /// Whether the store has not answered since [#lastError].
+  volatile boolean isFailing;
+
   ProtocolRunner(SessionLoop loop, Protocol<HolderInput, HolderEffect> protocol) {
     this(loop, protocol, true);
   }
@@ -147,7 +150,10 @@ final class ProtocolRunner {
         grantedAtOnce.complete(true);
       }
       case HolderEffect.Extended(long nanos) -> endNanos = nanos;
-      case HolderEffect.Troubled(String reason) -> lastError = reason;
+      case HolderEffect.Troubled(String reason) -> {
+        lastError = reason;
+        isFailing = true;
+      }
       case HolderEffect.Waits _ -> grantedAtOnce.complete(false);
       case HolderEffect.Ended(String reason) -> {
         loop.remove(this);
@@ -223,6 +229,7 @@ final class ProtocolRunner {
         && refused.failure() == KvFailure.NO_SUCH_LEASE) {
       leaseNotFound.complete(refused.message());
     }
+    isFailing = false;
     step(new HolderInput.Answered(request, response));
   }
 

@@ -381,7 +381,8 @@ final class StoreLock extends Lock {
         throw storeUnavailable(claim.lastError);
       }
       if (!claim.held.isDone()) {
-        throw heldByOthers();
+        // While the store fails, nobody knows whether the others are still there.
+        throw claim.isFailing ? storeUnavailable(claim.lastError) : heldByOthers();
       }
       SessionGrant grant =
           new SessionGrant(loop, session, claim, place.key(), StoreCalls.await(claim.held), this);

@@ -3,6 +3,7 @@ package dev.dcore.kernel.coordinators;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Protocol;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.kernel.store.Fence;
@@ -160,6 +161,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// so the queue need not be reread when that predecessor leaves.
   private boolean hasSolePredecessor;
 
+  /// Whether the store cannot search for a predecessor, so that the whole queue must be read.
+  private boolean scans;
+
   /// The key that this contender last waited for, or null.
   private @Nullable KvItem predecessor;
 
@@ -222,6 +226,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         }
       }
       case HolderInput.Failed failed when isEnqueueDenied(failed) -> end(failed.reason(), effects);
+      case HolderInput.Failed failed when lacksPredecessorQuery(failed) -> {
+        scans = true;
+        readQueue(nowNanos, effects);
+      }
       case HolderInput.Failed(int number, String reason, boolean outcomeUnknown) -> {
         if (number == request || number == watch) {
           enqueueInDoubt |= outcomeUnknown && state == State.ENQUEUING;
@@ -259,6 +267,13 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         && failed.code().isDenial()
         && state == State.ENQUEUING
         && !enqueueInDoubt;
+  }
+
+  private boolean lacksPredecessorQuery(HolderInput.Failed failed) {
+    return failed.request() == request
+        && failed.code() == ErrorCode.UNSUPPORTED
+        && state == State.READING
+        && !scans;
   }
 
   private void onNotices(long nowNanos, List<WatchNotice> notices, Effects<HolderEffect> effects) {
@@ -323,12 +338,13 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     endWatch(effects);
     state = State.READING;
     request++;
+    int limit = place.permits() == 1 ? KvQuery.Predecessor.KEYS_MAX : place.permits() + 1;
     effects.add(
         new HolderEffect.Ask(
             request,
-            place.permits() == 1
+            place.permits() == 1 && !scans
                 ? new KvQuery.Predecessor(place.ahead(), createRevision)
-                : new KvQuery.Scan(place.ahead(), place.permits() + 1, false, 0)));
+                : new KvQuery.Scan(place.ahead(), limit, false, 0)));
     awaitAnswer(nowNanos, effects);
   }
 
@@ -439,6 +455,13 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private void onQueueRead(long nowNanos, KvAnswer.Found found, Effects<HolderEffect> effects) {
     List<KvItem> ahead =
         found.items().stream().filter(item -> item.createRevision() < createRevision).toList();
+    if (place.permits() == 1 && state == State.READING && scans && found.more()) {
+      // The predecessor may be among the missing keys.
+      int keys = found.items().size();
+      onAnswer(
+          nowNanos, new KvAnswer.Failed(found.revision(), KvFailure.TOO_MANY_WAIT, keys), effects);
+      return;
+    }
     if (ahead.size() < place.permits() && !found.more()) {
       // Only the transaction that created the key proves that it has not been deleted.
       boolean mayBeDeleted = state == State.READING;
