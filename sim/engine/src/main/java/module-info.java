@@ -64,6 +64,8 @@ module dev.dcore.sim.engine {
   exports dev.dcore.sim.explain.spans to
       dev.dcore.cli,
       dev.dcore.postgres;
+  exports dev.dcore.sim.check.model to
+      dev.dcore.cli;
   exports dev.dcore.sim.explain.state to
       dev.dcore.cli;
   exports dev.dcore.sim.explain.story to

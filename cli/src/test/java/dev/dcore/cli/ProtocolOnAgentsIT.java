@@ -1,6 +1,8 @@
 package dev.dcore.cli;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,63 @@ final class ProtocolOnAgentsIT {
       awaitLeaders(dcore, "n1", "n2", "n2");
       dcore.run("chaos", "heal").succeeded();
       awaitLeaders(dcore, "n1", "n1", "n1");
+    } finally {
+      dcore.run("down").succeeded();
+    }
+  }
+
+  @Test
+  void aProtocolIsAskedAndItsHistoryIsChecked() throws Exception {
+    Path file = directory.resolve("Abd.java");
+    Dcore dcore = new Dcore(directory);
+    try (var starter = Main.class.getResourceAsStream("sim/protocols/Abd.java.txt")) {
+      Files.copy(starter, file);
+      dcore.run("up", "--nodes", "3", "--detach", "--app", file.toString()).succeeded();
+
+      assertPrints(0, "777", dcore.run("request", "n1", "Abd.Write", "{\"value\": 777}"));
+      assertPrints(0, "777", dcore.run("request", "n2", "Abd.Read"));
+      dcore.run("request", "n1", "Abd.Write", "{\"value\": []}").says(1, "not a valid Abd.Write");
+      assertPrints(
+          0,
+          "app.answers",
+          dcore.run("chaos", "random", "--protocol", "--seed", "7", "--for", "5s"));
+    } finally {
+      dcore.run("down").succeeded();
+    }
+  }
+
+  @Test
+  void chaosFindsAWrongAnswerOfAProtocol() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("Cell.java"),
+            """
+            import dev.dcore.kernel.service.*;
+            import dev.dcore.sim.history.SequentialModel;
+            import dev.dcore.sim.service.*;
+
+            class Cell implements Service {
+              record Read() implements Question<Long> {}
+
+              int reads;
+
+              Cell(Host host) {
+                host.answer(Read.class, (_, answer) -> answer.accept(++reads == 45 ? -1L : 0L));
+              }
+
+              static void simulate(Trial trial) {
+                trial.start(Cell::new).clients(4, _ -> new Read(), SequentialModel.register(0L, _ -> null));
+              }
+            }
+            """);
+    Dcore dcore = new Dcore(directory);
+    try {
+      dcore.run("up", "--nodes", "1", "--detach", "--app", file.toString()).succeeded();
+
+      assertPrints(
+          1,
+          "Read[] → -1",
+          dcore.run("chaos", "random", "--protocol", "--seed", "7", "--for", "5s"));
     } finally {
       dcore.run("down").succeeded();
     }
@@ -107,6 +166,11 @@ final class ProtocolOnAgentsIT {
     } finally {
       dcore.run("down").succeeded();
     }
+  }
+
+  private static void assertPrints(int exit, String part, Dcore.Ended run) {
+    assertEquals(exit, run.exitCode(), run::toString);
+    assertTrue(run.out().contains(part), run::toString);
   }
 
   private static void awaitLeaders(Dcore dcore, String... expected) throws Exception {

@@ -4,8 +4,10 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
+import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.node.Application;
+import dev.dcore.sim.service.Workload;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.net.URL;
@@ -23,6 +25,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
@@ -190,19 +193,23 @@ public final class ApplicationFiles {
   /// Loads the classes below a directory, without initializing them.
   private static List<Class<?>> types(Path root, ClassLoader loader) throws IOException {
     List<Class<?>> types = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".class")).sorted().toList()) {
-        String name = pathIn(root, file).replaceFirst("\\.class$", "").replace('/', '.');
-        try {
-          Class<?> type = Class.forName(name, false, loader);
-          var _ = type.getDeclaredMethods();
-          types.add(type);
-        } catch (ClassNotFoundException | LinkageError _) {
-          // A bundled library may have classes for other Java versions, or optional dependencies.
-        }
+    for (Path file : classFiles(root)) {
+      String name = pathIn(root, file).replaceFirst("\\.class$", "").replace('/', '.');
+      try {
+        Class<?> type = Class.forName(name, false, loader);
+        var _ = type.getDeclaredMethods();
+        types.add(type);
+      } catch (ClassNotFoundException | LinkageError _) {
+        // A bundled library may have classes for other Java versions, or optional dependencies.
       }
     }
     return types;
+  }
+
+  private static List<Path> classFiles(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.filter(each -> each.toString().endsWith(".class")).sorted().toList();
+    }
   }
 
   private static URLClassLoader loader(Path copy) throws IOException {
@@ -210,8 +217,11 @@ public final class ApplicationFiles {
         new URL[] {copy.toUri().toURL()}, ApplicationFiles.class.getClassLoader());
   }
 
-  /// What users' files contain. A file with an application is not searched for a protocol.
-  public record Contents(List<Application> applications, List<Service.Factory> services) {}
+  /// What users' files contain.
+  ///
+  /// @param questions the records that the protocols can be asked
+  public record Contents(
+      List<Application> applications, List<Service.Factory> services, List<Class<?>> questions) {}
 
   /// Copies applications and protocols into a data directory and loads them from there. Their
   /// classes stay loaded until the process exits.
@@ -219,11 +229,12 @@ public final class ApplicationFiles {
   /// @param nodes the size of the cluster, which a protocol may ask for
   public static Contents load(List<Path> applicationPaths, Path dataDirectory, int nodes)
       throws CommandFailed {
-    Contents found = new Contents(new ArrayList<>(), new ArrayList<>());
+    Contents found = new Contents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Path copy : keepOnly(applicationPaths, dataDirectory)) {
       Contents contents = load(copy, nodes);
       found.applications.addAll(contents.applications);
       found.services.addAll(contents.services);
+      found.questions.addAll(contents.questions);
     }
     return found;
   }
@@ -273,7 +284,9 @@ public final class ApplicationFiles {
               .filter(each -> loader.equals(each.type().getClassLoader()))
               .map(ServiceLoader.Provider::get)
               .toList();
-      List<Service.Factory> services = found.isEmpty() ? protocol(copy, loader, nodes) : List.of();
+      String name = copy.getFileName().toString().replaceFirst("-[0-9a-f]+(?=(\\.jar)?$)", "");
+      List<Class<?>> types = protocolTypes(copy, loader, !found.isEmpty());
+      List<Service.Factory> services = Protocols.in(name, types, nodes);
       if (found.isEmpty() && services.isEmpty()) {
         throw new CommandFailed(
             copy.getFileName()
@@ -283,7 +296,11 @@ public final class ApplicationFiles {
                 + SERVICES
                 + ", or write a protocol that implements Service");
       }
-      return new Contents(found, services);
+      List<Class<?>> questions =
+          types.stream()
+              .filter(it -> it.isRecord() && Question.class.isAssignableFrom(it))
+              .toList();
+      return new Contents(found, services, questions);
     } catch (IOException | ServiceConfigurationError e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new CommandFailed(
@@ -291,17 +308,54 @@ public final class ApplicationFiles {
     }
   }
 
-  private static List<Service.Factory> protocol(Path copy, ClassLoader loader, int nodes)
-      throws IOException, CommandFailed {
-    String name = copy.getFileName().toString().replaceFirst("-[0-9a-f]+(?=(\\.jar)?$)", "");
-    if (Files.isDirectory(copy)) {
-      return Protocols.in(name, types(copy, loader), nodes);
-    }
-    try (FileSystem jar = FileSystems.newFileSystem(copy)) {
-      return Protocols.in(name, types(jar.getPath("/"), loader), nodes);
+  /// Returns the classes in which to look for a protocol.
+  ///
+  /// @param isOptional whether to return none if no class names [Service]. That spares an
+  ///   application the loading of all its libraries
+  private static List<Class<?>> protocolTypes(Path copy, ClassLoader loader, boolean isOptional)
+      throws IOException {
+    try (FileSystem jar = Files.isDirectory(copy) ? null : FileSystems.newFileSystem(copy)) {
+      Path root = jar == null ? copy : jar.getPath("/");
+      return isOptional && !namesService(root)
+          ? List.of()
+          : types(root, loader).stream().filter(it -> loader.equals(it.getClassLoader())).toList();
     } catch (ZipException _) {
       return List.of();
     }
+  }
+
+  private static boolean namesService(Path root) throws IOException {
+    String name = Service.class.getName().replace('.', '/');
+    for (Path file : classFiles(root)) {
+      if (!pathIn(root, file).startsWith("dev/dcore/")
+          && Files.readString(file, StandardCharsets.ISO_8859_1).contains(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns the clients that the protocol of a cluster starts in its `simulate`.
+  ///
+  /// @param copies the names of the cluster's copies in `dataDirectory`
+  /// @throws CommandFailed if there is no such protocol
+  public static Workload clients(Path dataDirectory, List<String> copies, int nodes)
+      throws CommandFailed {
+    for (String name : copies) {
+      Path copy = dataDirectory.resolve(FOLDER).resolve(name);
+      try {
+        Optional<Workload> found =
+            Protocols.clients(protocolTypes(copy, loader(copy), true), nodes);
+        if (found.isPresent()) {
+          return found.get();
+        }
+      } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
+        throw new CommandFailed("the clients of " + name + " cannot be loaded: " + e, e);
+      }
+    }
+    throw new CommandFailed(
+        "the agents run no protocol with clients: start them with `dcore up --app FILE`, where"
+            + " the file's simulate calls cluster.clients(…)");
   }
 
   /// Copies applications into a data directory, and deletes all other copies there.

@@ -4,11 +4,13 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.service.Workload;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Finds the protocol among a user's classes. If they have a `simulate` method, it is the services
@@ -67,6 +69,16 @@ public final class Protocols {
         name
             + " does not say which services to start: give it one method `static void simulate(Trial"
             + " trial)`, or one public service whose constructor takes only the Host");
+  }
+
+  /// Returns the clients that the only `simulate` method starts.
+  static Optional<Workload> clients(List<Class<?>> types, int nodes) {
+    List<Method> methods = simulateMethods(types);
+    if (methods.size() != 1) {
+      return Optional.empty();
+    }
+    methods.getFirst().setAccessible(true);
+    return Workload.of(trial -> call(() -> methods.getFirst().invoke(null, trial)), nodes);
   }
 
   private interface Reflective {

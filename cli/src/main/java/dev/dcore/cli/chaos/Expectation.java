@@ -19,7 +19,8 @@ record Expectation(String metric, String relation, double limit) {
   static final List<String> TIMES = List.of("kv.p50", "kv.p99", "kv.max");
 
   /// The metrics that are counts.
-  static final List<String> COUNTS = List.of("kv.reads", "kv.writes", "kv.errors", "kv.lost");
+  static final List<String> COUNTS =
+      List.of("kv.reads", "kv.writes", "kv.errors", "kv.lost", "app.answers", "app.errors");
 
   /// Parses a condition such as `kv.p99 < 500ms`.
   ///

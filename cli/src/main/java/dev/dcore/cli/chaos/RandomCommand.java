@@ -44,8 +44,16 @@ final class RandomCommand extends AskingCommand {
       paramLabel = "CONDITION",
       description =
           "A condition that the run must meet, such as 'kv.p99 < 500ms'; repeatable. "
-              + "Metrics: kv.p50, kv.p99, kv.max, kv.reads, kv.writes, kv.errors and kv.lost.")
+              + "Metrics: kv.p50, kv.p99, kv.max, kv.reads, kv.writes, kv.errors and kv.lost; "
+              + "with --protocol, also app.answers and app.errors.")
   private List<String> expected = List.of();
+
+  @Option(
+      names = "--protocol",
+      description =
+          "Also sends requests to the protocol of `dcore up --app`, as the clients in its "
+              + "simulate do, and checks the answers against their model.")
+  private boolean protocol;
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
@@ -59,7 +67,7 @@ final class RandomCommand extends AskingCommand {
     System.err.println("seed " + runSeed + ", for " + SpanConverter.text(lasts.toMillis()));
     RandomRun.Outcome outcome;
     try (Interrupts _ = Interrupts.to(this::interrupted)) {
-      outcome = new RandomRun(agents, runSeed, lasts, System.err::println).run();
+      outcome = new RandomRun(agents, runSeed, lasts, protocol, System.err::println).run();
     }
     List<String> missed = new ArrayList<>();
     for (int i = 0; i < expectations.size(); i++) {
@@ -99,7 +107,7 @@ final class RandomCommand extends AskingCommand {
       text.append(
           String.format(
               Locale.ROOT,
-              time ? "%-10s %9.1f ms\n" : "%-10s %7.0f\n",
+              time ? "%-11s %8.1f ms\n" : "%-11s %6.0f\n",
               each.getKey(),
               each.getValue()));
     }

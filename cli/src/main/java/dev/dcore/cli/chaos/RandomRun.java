@@ -32,6 +32,7 @@ final class RandomRun {
   private final Agents agents;
   private final long seed;
   private final Duration duration;
+  private final boolean asksProtocol;
   private final Consumer<String> progress;
 
   /// Restarts killed agents. It has only one thread, because each restart needs the cluster's lock,
@@ -43,7 +44,13 @@ final class RandomRun {
   /// Prepares a run.
   ///
   /// @param progress a callback that receives a line of text for each fault
-  RandomRun(Agents agents, long seed, Duration duration, Consumer<String> progress) {
+  RandomRun(
+      Agents agents,
+      long seed,
+      Duration duration,
+      boolean asksProtocol,
+      Consumer<String> progress) {
+    this.asksProtocol = asksProtocol;
     this.agents = agents;
     this.seed = seed;
     this.duration = duration;
@@ -79,6 +86,11 @@ final class RandomRun {
     }
     String prefix = "chaos-" + Integer.toHexString(ThreadLocalRandom.current().nextInt()) + "/";
     ChaosClient chaos = new ChaosClient(agents);
+    ProtocolWorkload protocol =
+        asksProtocol ? new ProtocolWorkload(directory, cluster, seed) : null;
+    if (protocol != null) {
+      protocol.begin();
+    }
     ChaosWorkload workload = new ChaosWorkload(directory, prefix, seed);
     workload.begin();
     try {
@@ -90,9 +102,17 @@ final class RandomRun {
       }
       var _ = chaos.heal();
     }
+    ProtocolWorkload.Results asked = protocol == null ? null : protocol.end();
     ChaosWorkload.Results results = workload.end();
     deleteKeys(prefix);
-    return new Outcome(figures(results), violation(results));
+    Map<String, Double> figures = figures(results);
+    String violation = violation(results);
+    if (asked != null) {
+      figures.put("app.answers", (double) asked.answered());
+      figures.put("app.errors", (double) asked.errors());
+      violation = (violation + "\n" + asked.violation()).strip();
+    }
+    return new Outcome(figures, violation);
   }
 
   private void inject(ChaosClient chaos, ChaosSchedule schedule) throws InterruptedException {

@@ -21,6 +21,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.audit.AuditFeature;
+import dev.dcore.node.messaging.ProtocolQuestions;
 import dev.dcore.node.properties.StartProperties;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -511,8 +512,7 @@ public final class AgentCommand implements Callable<Integer> {
       if (advertised != null) {
         builder.advertise(advertised);
       }
-      addApplications(builder, directory);
-      return Agent.start(builder, directory, adminSocket());
+      return startWithApplications(builder, directory);
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (NodeFailed e) {
@@ -520,7 +520,8 @@ public final class AgentCommand implements Callable<Integer> {
     }
   }
 
-  private void addApplications(NodeBuilder builder, Path directory) throws CommandFailed {
+  private Agent startWithApplications(NodeBuilder builder, Path directory)
+      throws CommandFailed, NodeFailed, InterruptedException {
     int voterCount = Objects.requireNonNullElse(expected, Math.max(1, voters.size()));
     int nodes = Objects.requireNonNullElse(expectedNodes, voterCount);
     ApplicationFiles.Contents contents =
@@ -528,6 +529,9 @@ public final class AgentCommand implements Callable<Integer> {
             applications, directory, Objects.requireNonNullElse(applicationNodes, nodes));
     contents.applications().forEach(builder::application);
     contents.services().forEach(builder::service);
+    Agent agent = Agent.start(builder, directory, adminSocket());
+    ProtocolQuestions.serve(agent.node(), contents.questions());
+    return agent;
   }
 
   /// Returns the load average, or NaN if the system has none. NaN is not published.

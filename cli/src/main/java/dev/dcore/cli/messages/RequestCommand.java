@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "request",
     description = {
       "Sends a request to one member and prints its reply.",
-      "Every agent handles echo, uptime and version. Programs can add their own handlers."
+      "Every agent handles echo, uptime and version. Programs can add their own handlers.",
+      "A protocol's questions are named like their records, such as Abd.Read."
     })
 public final class RequestCommand extends AskingCommand {
   /// Extra time for the round trip between this command and the agent.

@@ -88,9 +88,25 @@ class ApplicationFilesTest {
         1,
         ApplicationFiles.load(List.of(source(imports + helper + main)), data, 4).services().size());
     assertTrue(refusal(source(imports + helper)).startsWith("greeter does not say which services"));
+  }
+
+  @Test
+  void anApplicationDoesNotDisplaceAProtocol() throws Exception {
+    String imports = "import dev.dcore.kernel.service.*; import dev.dcore.sim.service.*; ";
+    String cell =
+        "class Cell implements Service { record Read() implements Question<Long> {} Cell(Host host) {} }";
+    String machine =
+        "class Test { static void simulate(Trial trial) { throw new AssertionError(); } }";
+    Path data = directory.resolve("data");
+
+    var both = ApplicationFiles.load(List.of(source(imports + GREETER + cell)), data, 4);
+
+    assertEquals(1, both.applications().size());
+    assertEquals(1, both.services().size());
+    assertEquals("Read", both.questions().getFirst().getSimpleName());
     assertEquals(
         List.of(),
-        ApplicationFiles.load(List.of(source(imports + GREETER + main)), data, 4).services());
+        ApplicationFiles.load(List.of(source(imports + GREETER + machine)), data, 4).services());
   }
 
   @Test

@@ -42,6 +42,17 @@ public final class InboundDispatcher implements Messenger.Application {
     byte[] encode(@Nullable Object answer) throws IOException;
   }
 
+  /// Lets a handler of this package choose the outcome of a request that it cannot answer.
+  static final class Unanswered extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final transient Outcome outcome;
+
+    Unanswered(Outcome outcome) {
+      this.outcome = outcome;
+    }
+  }
+
   private record Registration<M>(Class<M> type, MessageHandler<? super M> handler) {}
 
   private final MessageBus bus;
@@ -294,6 +305,8 @@ public final class InboundDispatcher implements Messenger.Application {
     }
     try {
       return new Outcome.Ok(encoder.encode(registration.handler().handle(message, from)));
+    } catch (Unanswered e) {
+      return e.outcome;
     } catch (Throwable e) {
       LOG.warn("The handler for \"{}\" failed", name, e);
       return new Outcome.Indeterminate("the handler for \"" + name + "\" failed: " + e);
