@@ -7,7 +7,7 @@ import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.node.Application;
-import dev.dcore.sim.service.Workload;
+import dev.dcore.sim.service.ClientSetup;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.net.URL;
@@ -339,12 +339,12 @@ public final class ApplicationFiles {
   ///
   /// @param copies the names of the cluster's copies in `dataDirectory`
   /// @throws CommandFailed if there is no such protocol
-  public static Workload clients(Path dataDirectory, List<String> copies, int nodes)
+  public static ClientSetup clients(Path dataDirectory, List<String> copies, int nodes)
       throws CommandFailed {
     for (String name : copies) {
       Path copy = dataDirectory.resolve(FOLDER).resolve(name);
       try {
-        Optional<Workload> found =
+        Optional<ClientSetup> found =
             Protocols.clients(protocolTypes(copy, loader(copy), true), nodes);
         if (found.isPresent()) {
           return found.get();

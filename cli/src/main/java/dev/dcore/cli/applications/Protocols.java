@@ -3,8 +3,8 @@ package dev.dcore.cli.applications;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.sim.service.ClientSetup;
 import dev.dcore.sim.service.Trial;
-import dev.dcore.sim.service.Workload;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -72,13 +72,13 @@ public final class Protocols {
   }
 
   /// Returns the clients that the only `simulate` method starts.
-  static Optional<Workload> clients(List<Class<?>> types, int nodes) {
+  static Optional<ClientSetup> clients(List<Class<?>> types, int nodes) {
     List<Method> methods = simulateMethods(types);
     if (methods.size() != 1) {
       return Optional.empty();
     }
     methods.getFirst().setAccessible(true);
-    return Workload.of(trial -> call(() -> methods.getFirst().invoke(null, trial)), nodes);
+    return ClientSetup.of(trial -> call(() -> methods.getFirst().invoke(null, trial)), nodes);
   }
 
   private interface Reflective {

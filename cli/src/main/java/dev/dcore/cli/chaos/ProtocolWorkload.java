@@ -14,7 +14,7 @@ import dev.dcore.sim.history.GrowingHistory;
 import dev.dcore.sim.history.HistoryPicture;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.history.Verdict;
-import dev.dcore.sim.service.Workload;
+import dev.dcore.sim.service.ClientSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class ProtocolWorkload {
   }
 
   private final Path dataDirectory;
-  private final Workload workload;
+  private final ClientSetup workload;
   private final Choices choices;
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean running = true;

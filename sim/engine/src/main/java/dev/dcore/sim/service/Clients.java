@@ -105,7 +105,7 @@ public final class Clients<I, O> {
       Function<Choice, I> inputs,
       Sender<I, O> sender,
       SequentialModel<?, I, O> model) {
-    new Workload(count, inputs, model).offer();
+    new ClientSetup(count, inputs, model).offer();
     this.cluster = cluster;
     this.inputs = inputs;
     this.sender = sender;

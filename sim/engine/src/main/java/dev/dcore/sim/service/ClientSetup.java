@@ -9,21 +9,22 @@ import java.util.function.Function;
 
 /// What a test has passed to `SimulatedCluster.clients`, so that real clients can do the same.
 @Internal
-public record Workload(int clients, Function<Choice, ?> requests, SequentialModel<?, ?, ?> model) {
+public record ClientSetup(
+    int clients, Function<Choice, ?> requests, SequentialModel<?, ?, ?> model) {
   private static final ScopedValue<Boolean> WANTED = ScopedValue.newInstance();
 
   /// Ends `simulate` for [#of].
   private static final class Found extends Error {
     private static final long serialVersionUID = 1;
-    private final transient Workload workload;
+    private final transient ClientSetup workload;
 
-    Found(Workload workload) {
+    Found(ClientSetup workload) {
       this.workload = workload;
     }
   }
 
   /// Runs `simulate` until it starts the clients of a service.
-  public static Optional<Workload> of(Consumer<Trial> simulate, int nodes) {
+  public static Optional<ClientSetup> of(Consumer<Trial> simulate, int nodes) {
     try {
       ScopedValue.where(WANTED, true).run(() -> simulate.accept(new Trial(1, nodes)));
       return Optional.empty();
