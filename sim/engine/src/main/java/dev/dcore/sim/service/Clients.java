@@ -8,6 +8,7 @@ import dev.dcore.sim.check.model.Answers;
 import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.history.GrowingHistory;
 import dev.dcore.sim.history.HistoryPicture;
+import dev.dcore.sim.history.Linearizability;
 import dev.dcore.sim.history.Operation;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.history.Verdict;
@@ -22,15 +23,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Simulated clients that send requests to the running nodes, while time passes and faults occur.
-/// Created by [SimulatedCluster]. The run fails at the first answer that is not linearizable.
+/// Created by [SimulatedCluster]. The run fails at the first answer of a service that is not
+/// linearizable. A state machine's answers are checked only by [#check], which a test may skip.
 ///
 /// The clients work in *bursts*. All begin at the same instant, so that their requests conflict.
 /// Each then goes from node to node without a pause, mostly reading, so that it sees disagreements
@@ -60,7 +66,7 @@ public final class Clients<I, O> {
 
   private static final String PROVES_LITTLE = "the clients' history proves little, because ";
 
-  /// The step limit for checking one answer. Reaching it takes a few seconds.
+  /// The step limit of one check. Reaching it takes a few seconds.
   private static final long STEPS_MAX = 500_000;
 
   /// Sends a request to a node.
@@ -92,6 +98,12 @@ public final class Clients<I, O> {
 
   /// The latest request that changes nothing. It is safe to repeat, since the test has repeated it.
   private @Nullable I read;
+
+  /// Indexes into [#history].
+  private final NavigableSet<Integer> refused = new TreeSet<>();
+
+  /// The recent events at each burst, for a violation that is found only at the end.
+  private final NavigableMap<Long, List<String>> events = new TreeMap<>();
 
   private long burstNanos = -1;
   private boolean stopped;
@@ -158,7 +170,12 @@ public final class Clients<I, O> {
           null);
     }
     caveat().ifPresent(Warnings::printOnce);
-    require(checked::recheck);
+    List<Operation<I, Object>> effective = new ArrayList<>(history);
+    refused.reversed().forEach(index -> effective.remove((int) index));
+    require(
+        checksAtOnce()
+            ? checked::recheck
+            : () -> Linearizability.check(answers, effective, STEPS_MAX));
   }
 
   /// Returns why the history proves little, although it has answers.
@@ -182,6 +199,10 @@ public final class Clients<I, O> {
     return history.stream().filter(Operation::returned).count();
   }
 
+  private boolean checksAtOnce() {
+    return !(model instanceof MachineModel);
+  }
+
   private boolean hasAnswer() {
     return clients.isEmpty() || answered() > 0;
   }
@@ -202,6 +223,9 @@ public final class Clients<I, O> {
   private void burst(boolean readsFirst, boolean readsNext) {
     if (burstNanos < cluster.nowNanos()) {
       burstNanos = cluster.nowNanos();
+      if (!checksAtOnce()) {
+        events.put(burstNanos, cluster.lately());
+      }
       for (Client client : clients) {
         send(client, client.node.below(cluster.nodes().size()), readsFirst, readsNext);
       }
@@ -246,7 +270,7 @@ public final class Clients<I, O> {
 
   private I generate(Client client) {
     I request = inputs.apply(client.input);
-    if (!generated.add(request) && checked.changesNothing(request)) {
+    if (checksAtOnce() && !generated.add(request) && checked.changesNothing(request)) {
       read = request;
     }
     return request;
@@ -262,7 +286,10 @@ public final class Clients<I, O> {
   private void onAnswer(int index, GrowingHistory<?, I, Object>.Call call, Object answer) {
     if (Answers.isRefusal(answer)) {
       lastError = answer;
-      require(call::refused);
+      refused.add(index);
+      if (checksAtOnce()) {
+        require(call::refused);
+      }
     } else if (Answers.isUnknown(answer)) {
       lastError = answer;
     } else {
@@ -271,7 +298,9 @@ public final class Clients<I, O> {
       history.set(
           index, new Operation<>(sent.client(), sent.input(), answer, sent.invokedNanos(), now));
       answers.add(sent.input(), answer);
-      require(() -> call.returned(answer, now));
+      if (checksAtOnce()) {
+        require(() -> call.returned(answer, now));
+      }
     }
   }
 
@@ -282,10 +311,20 @@ public final class Clients<I, O> {
     switch (verdict) {
       case Verdict.Linearizable _ -> {}
       case Verdict.Violation violation ->
-          throw cluster.failure(HistoryPicture.text(answers, violation, this::whereAndUntil), null);
+          throw cluster.failure(
+              HistoryPicture.text(answers, violation, this::whereAndUntil)
+                  + eventsAround(violation),
+              null);
       case Verdict.Unknown _ ->
           throw cluster.failure("the history is too long to check: use fewer clients", null);
     }
+  }
+
+  private String eventsAround(Verdict.Violation violation) {
+    var around = events.ceilingEntry(violation.operations().get(violation.stuck()).returnedNanos());
+    return around == null || around.getValue().isEmpty()
+        ? ""
+        : "\n  the events at that time:\n" + String.join("\n", around.getValue());
   }
 
   private String whereAndUntil(Operation<I, Object> operation) {

@@ -64,8 +64,8 @@ record MachineModel(Supplier<? extends StateMachine> machine)
       } else {
         answer = replica.query(request.bytes);
       }
-    } catch (UnknownCommand | UnknownQuery | RuntimeException _) {
-      return null; // If a replica throws too, it fails the run with a better report.
+    } catch (UnknownCommand | UnknownQuery e) {
+      return null;
     }
     boolean outputMatches = output == null || Arrays.equals(answer, ((Outcome.Ok) output).body());
     return outputMatches ? after : null;

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.store.StateHistory;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.service.Hermes.Bug;
 import dev.dcore.sim.service.Hermes.Read;
@@ -67,6 +71,34 @@ class ClientsTest {
 
     assertTrue(report.contains("Read[] → -1") && report.contains("misreads its cell"), report);
     assertTrue(report.contains("reads=30"), report);
+  }
+
+  @Test
+  void aStateMachineThatAnswersWithPositionsFailsOnlyInCheck() {
+    StateMachine positions =
+        new StateMachine() {
+          @Override
+          public byte[] apply(byte[] command, StateWriter state) {
+            return new byte[] {(byte) state.position()};
+          }
+
+          @Override
+          public byte[] query(byte[] query, StateHistory state) {
+            return query;
+          }
+
+          @Override
+          public String refusal(byte[] command, StateReader state) {
+            return "";
+          }
+        };
+    SimulatedCluster cluster = SimulatedCluster.replicated(1, 1, () -> positions);
+    Clients<?, ?> clients = cluster.clients(2, _ -> new byte[1], _ -> new byte[1]);
+    cluster.runFor(Duration.ofSeconds(5));
+
+    String why = assertThrows(RunFailed.class, clients::check).why();
+
+    assertTrue(why.startsWith("no order explains") && why.contains("events at that time"), why);
   }
 
   @Test
