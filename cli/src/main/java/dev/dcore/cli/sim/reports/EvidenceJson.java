@@ -31,7 +31,8 @@ public final class EvidenceJson {
     if (result.containsKey("evidence")) {
       JsonObject json = result.object("evidence");
       for (Count count : Count.values()) {
-        evidence.count(count, json.number(count.field()));
+        // A result of an earlier release lacks the newer counts.
+        evidence.count(count, json.containsKey(count.field()) ? json.number(count.field()) : 0);
       }
       readFlags(json.object("calls"), evidence::call);
       JsonObject faults = json.object("relevantFaults");

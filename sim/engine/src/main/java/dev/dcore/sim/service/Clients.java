@@ -3,7 +3,6 @@ package dev.dcore.sim.service;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
-import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.check.model.Answers;
 import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.history.GrowingHistory;
@@ -124,6 +123,7 @@ public final class Clients<I, O> {
     this.model = model;
     this.answers = new Answers<>(model, history);
     this.checked = new GrowingHistory<>(answers, STEPS_MAX);
+    cluster.add(this);
     if (count > 0) {
       start(cluster.simulation(), count);
     }
@@ -169,7 +169,7 @@ public final class Clients<I, O> {
               + (lastError == null ? "" : "; the last error: " + lastError),
           null);
     }
-    caveat().ifPresent(Warnings::printOnce);
+    caveat().ifPresent(cluster::warn);
     List<Operation<I, Object>> effective = new ArrayList<>(history);
     refused.reversed().forEach(index -> effective.remove((int) index));
     require(

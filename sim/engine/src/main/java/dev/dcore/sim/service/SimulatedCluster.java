@@ -32,6 +32,7 @@ import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.explain.story.Story;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.monitoring.evidence.Count;
 import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
@@ -108,7 +109,7 @@ public final class SimulatedCluster {
   private final EnumSet<FaultKind> excluded = EnumSet.copyOf(FaultPlan.ON_REQUEST);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
   private volatile boolean checkingHistory;
-  private boolean hasClients;
+  private final List<Clients<?, ?>> clients = new ArrayList<>();
 
   /// Whether the test has listed all its faults.
   private boolean restricted;
@@ -283,7 +284,7 @@ public final class SimulatedCluster {
     if (!time.isPositive()) {
       throw new IllegalArgumentException("the duration of a scenario must be positive");
     }
-    if (!scenario.hasChecker() && !properties.hasInvariants() && !hasClients) {
+    if (!scenario.hasChecker() && !properties.hasInvariants() && clients.isEmpty()) {
       throw new IllegalArgumentException(
           "the scenario checks nothing: add a checker, or call cluster.always first."
               + " If you check the outcome after the run, add .checker(List::of)");
@@ -402,7 +403,15 @@ public final class SimulatedCluster {
   Evidence evidence() {
     Evidence evidence = new Evidence();
     reached().forEach(evidence::sometimes);
+    for (Clients<?, ?> each : clients) {
+      evidence.count(Count.ANSWERED_OPERATIONS, each.answered());
+      evidence.count(Count.UNANSWERED_OPERATIONS, each.sent() - each.answered());
+    }
     return evidence;
+  }
+
+  void add(Clients<?, ?> started) {
+    clients.add(started);
   }
 
   /// Warns that this run proves little. A campaign says for which of its seeds that holds.
@@ -570,7 +579,6 @@ public final class SimulatedCluster {
   public Clients<?, Outcome> clients(
       int count, Function<Choice, byte[]> commands, Function<Choice, byte[]> queries) {
     requireSimulated("clients of a state machine");
-    hasClients = true;
     return new Clients<>(
         this,
         count,
@@ -596,7 +604,6 @@ public final class SimulatedCluster {
   public <Q extends Question<A>, A> Clients<Q, A> clients(
       int count, Function<Choice, Q> questions, SequentialModel<?, Q, A> model) {
     boolean modelChecking = recordIfModelChecking(it -> it.clients(count, questions, model));
-    hasClients = true;
     return new Clients<>(
         this,
         modelChecking ? 0 : count,

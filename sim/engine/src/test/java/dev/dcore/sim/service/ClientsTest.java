@@ -11,6 +11,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.sim.history.SequentialModel;
+import dev.dcore.sim.monitoring.evidence.EvidenceText;
 import dev.dcore.sim.service.Hermes.Bug;
 import dev.dcore.sim.service.Hermes.Read;
 import dev.dcore.sim.service.Hermes.Request;
@@ -118,6 +119,9 @@ class ClientsTest {
 
     assertTrue(clients.answered() > 10, clients.answered() + " answers");
     assertEquals(clients.answered() + 1, clients.sent());
+    assertEquals(
+        "  operations: " + clients.answered() + " answered, 1 unanswered\n",
+        EvidenceText.ofProtocol(cluster.evidence()));
   }
 
   @Tag("slow")

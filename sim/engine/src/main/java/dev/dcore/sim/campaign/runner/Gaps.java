@@ -161,7 +161,10 @@ public final class Gaps {
   /// Returns the report lines that list what the runs did and did not cover.
   public String text() {
     StringBuilder text =
-        new StringBuilder(findings.isProgram() ? EvidenceText.of(findings.evidence()) : "");
+        new StringBuilder(
+            findings.isProgram()
+                ? EvidenceText.of(findings.evidence())
+                : EvidenceText.ofProtocol(findings.evidence()));
     unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
     if (!unexplored().isEmpty()) {
       text.append("  not explored: ").append(String.join("; ", unexplored())).append('\n');

@@ -15,11 +15,16 @@ public enum Count {
   COMMITS("commits", "committed"),
   ROLLBACKS("rollbacks", "rolled back"),
   /// Transactions that were open while another one was.
-  OVERLAPPING("overlappingTransactions", "overlapped another");
+  OVERLAPPING("overlappingTransactions", "overlapped another"),
+  /// Requests of a protocol's clients.
+  ANSWERED_OPERATIONS("answeredOperations", "answered"),
+  /// Those that were refused, or whose outcome is unknown.
+  UNANSWERED_OPERATIONS("unansweredOperations", "unanswered");
 
   static final List<Count> OF_REQUESTS =
       List.of(SUCCEEDED, CLIENT_ERRORS, SERVER_ERRORS, UNANSWERED, UPGRADED);
   static final List<Count> OF_TRANSACTIONS = List.of(COMMITS, ROLLBACKS, OVERLAPPING);
+  static final List<Count> OF_OPERATIONS = List.of(ANSWERED_OPERATIONS, UNANSWERED_OPERATIONS);
 
   private final String field;
 

@@ -23,6 +23,10 @@ public final class EvidenceText {
         + names("reached", keys(evidence.reached(), true));
   }
 
+  public static String ofProtocol(Evidence evidence) {
+    return counts("operations", Count.OF_OPERATIONS, evidence);
+  }
+
   private static String counts(String title, List<Count> counts, Evidence evidence) {
     return counts.stream().allMatch(each -> evidence.total(each) == 0)
         ? ""
