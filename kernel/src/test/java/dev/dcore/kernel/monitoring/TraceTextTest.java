@@ -21,7 +21,7 @@ class TraceTextTest {
   void untrustedTextStaysOneValueOnOneLine() {
     assertEquals("refused reason=late bytes=7", TraceText.of(new Refused("late")));
     assertEquals(
-        "refused reason=\"x\\\" bytes=1?WARN died member=n1\" bytes=7",
+        "refused reason=\"x\\\" bytes=1↵WARN died member=n1\" bytes=7",
         TraceText.of(new Refused("x\" bytes=1\nWARN died member=n1")));
   }
 }

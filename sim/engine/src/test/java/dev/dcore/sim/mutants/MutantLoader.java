@@ -1,5 +1,6 @@
 package dev.dcore.sim.mutants;
 
+import dev.dcore.sim.base.Ending;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -21,7 +22,9 @@ final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith("dev.dcore.") || name.startsWith("dev.dcore.sim.threads.")) {
+    boolean ofThreads =
+        name.startsWith("dev.dcore.sim.threads.") || name.equals(Ending.class.getName());
+    if (!name.startsWith("dev.dcore.") || ofThreads) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
