@@ -35,6 +35,9 @@ final class Election {
   /// The longest backoff after a save of the ballot, as a multiple of the save's duration.
   private static final int BACKOFF_SAVES_MAX = 4;
 
+  /// A save counts for at most this many election timeouts, since the disk may have recovered.
+  private static final int SAVE_TIMEOUTS_MAX = 20;
+
   private record DeniedPreVote(RaftMessage.PreVote request, long nanos) {}
 
   private final RaftState replica;
@@ -62,6 +65,9 @@ final class Election {
 
   /// How long the last save of the ballot took.
   private long lastSaveNanos;
+
+  /// A save that begins after this time belongs to another election than the last save.
+  private long lastSaveExpiryNanos = Long.MIN_VALUE;
 
   /// The shorter of the last two saves, so that a single stall causes no backoff; 0 if it is fast.
   private long slowSaveNanos;
@@ -243,9 +249,13 @@ final class Election {
   }
 
   private void backOffAfterSave() {
-    long saveNanos = replica.now() - replica.ballotChangedNanos();
-    long nanos = Math.min(saveNanos, lastSaveNanos);
+    long beganNanos = replica.ballotChangedNanos();
+    long saveNanos =
+        Math.min(replica.now() - beganNanos, SAVE_TIMEOUTS_MAX * replica.config.electionNanos());
+    long nanos = beganNanos > lastSaveExpiryNanos ? 0 : Math.min(saveNanos, lastSaveNanos);
     lastSaveNanos = saveNanos;
+    lastSaveExpiryNanos =
+        replica.now() + 2 * BACKOFF_SAVES_MAX * Math.max(saveNanos, replica.config.electionNanos());
     slowSaveNanos = nanos > replica.config.heartbeatNanos() ? nanos : 0;
     backOff(1, BACKOFF_SAVES_MAX);
   }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeId;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +107,41 @@ final class ElectionTest {
     voter.step(new RaftInput.BallotSaved(new Ballot(TERM, OTHER)));
     voter.receive(THIRD, new RaftMessage.PreVote(TERM + 1, 0, 0));
     assertEquals(List.of(new RaftMessage.PreVoted(TERM + 1, true)), voter.sentTo(THIRD));
+  }
+
+  @Test
+  void slowSavesInARowDelayTheNextCampaignForALimitedTime() {
+    voter.start(TERM - 1);
+    voteSlowly(TERM);
+    assertTrue(campaignsAfter(Duration.ZERO));
+
+    voteSlowly(TERM + 1);
+
+    assertFalse(campaignsAfter(Duration.ofSeconds(9)));
+    assertTrue(campaignsAfter(Duration.ofSeconds(31)));
+  }
+
+  @Test
+  void aSlowSaveOfAnEarlierElectionCausesNoBackoff() {
+    voter.start(TERM - 1);
+    voteSlowly(TERM);
+    voter.nowNanos += Duration.ofHours(1).toNanos();
+
+    voteSlowly(TERM + 1);
+
+    assertTrue(campaignsAfter(Duration.ZERO));
+  }
+
+  private void voteSlowly(long term) {
+    voter.receive(OTHER, new RaftMessage.RequestVote(term, 0, 0, false));
+    voter.nowNanos += Duration.ofMinutes(1).toNanos();
+    voter.step(new RaftInput.BallotSaved(new Ballot(term, OTHER)));
+  }
+
+  private boolean campaignsAfter(Duration time) {
+    voter.nowNanos += time.toNanos();
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    return !voter.sentTo(OTHER).isEmpty();
   }
 
   @Test
