@@ -48,6 +48,11 @@ final class ProtocolOnAgentsIT {
       dcore.run("up", "--nodes", "3", "--detach", "--app", file.toString()).succeeded();
 
       assertPrints(0, "777", dcore.run("request", "n1", "Abd.Write", "{\"value\": 777}"));
+      dcore.run("request", "n1", "Abd.Write", "{\"vaule\": 7}").says(1, "the fields [value]");
+      dcore.run("request", "n1", "Abd.Write").says(1, "the fields [value]");
+      dcore
+          .run("chaos", "random", "--for", "1s", "--expect", "app.errors < 1")
+          .says(2, "--protocol");
       assertPrints(0, "777", dcore.run("request", "n2", "Abd.Read"));
       dcore.run("request", "n1", "Abd.Write", "{\"value\": []}").says(1, "not a valid Abd.Write");
       assertPrints(
@@ -72,9 +77,12 @@ final class ProtocolOnAgentsIT {
             class Cell implements Service {
               record Read() implements Question<Long> {}
 
+              record Find(String key) implements Question<Integer> {}
+
               int reads;
 
               Cell(Host host) {
+                host.answer(Find.class, (it, answer) -> answer.accept(it.key().length()));
                 host.answer(Read.class, (_, answer) -> answer.accept(++reads == 45 ? -1L : 0L));
               }
 
@@ -87,6 +95,7 @@ final class ProtocolOnAgentsIT {
     try {
       dcore.run("up", "--nodes", "1", "--detach", "--app", file.toString()).succeeded();
 
+      dcore.run("request", "n1", "Cell.Find").says(1, "key is missing");
       assertPrints(
           1,
           "Read[] → -1",

@@ -163,7 +163,7 @@ final class ProtocolWorkload {
       }
     } catch (CommandFailed | InterruptedException | RuntimeException | AssertionError e) {
       synchronized (this) {
-        violation = "a client of the protocol has failed: " + e;
+        violation = violation != null ? violation : "a client of the protocol has failed: " + e;
       }
     }
   }

@@ -63,6 +63,9 @@ final class RandomCommand extends AskingCommand {
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     }
+    if (!protocol && expectations.stream().anyMatch(it -> it.metric().startsWith("app."))) {
+      throw CommandFailed.usage("a condition on app.answers or app.errors needs --protocol");
+    }
     long runSeed = seed == null ? System.currentTimeMillis() % SEEDS : seed;
     System.err.println("seed " + runSeed + ", for " + SpanConverter.text(lasts.toMillis()));
     RandomRun.Outcome outcome;

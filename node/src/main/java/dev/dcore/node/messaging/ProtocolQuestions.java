@@ -6,13 +6,18 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Node;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,9 @@ public final class ProtocolQuestions {
   /// Bounds the wait for a protocol that never answers.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
+  /// Stalled questions must not use up the node's limit on all requests.
+  private static final int WAITING_MAX = 256;
+
   /// What `dcore request` sends if it is given no message.
   private static final byte[] EMPTY_TEXT = "\"\"".getBytes(StandardCharsets.UTF_8);
 
@@ -29,16 +37,32 @@ public final class ProtocolQuestions {
 
   private ProtocolQuestions() {}
 
-  /// Returns the name of a question's request, such as `Abd.Read`. The enclosing class leaves the
-  /// simple name to an application's own handler.
+  /// Returns the name of a question's request: `Abd.Read` for a nested record, and `Question.Read`
+  /// for any other. The simple name is left to an application's own handler.
   public static String name(Class<?> question) {
-    return question.getName().replaceFirst(".*\\.", "").replace('$', '.');
+    String name = question.getName().replaceFirst(".*\\.", "").replace('$', '.');
+    return question.getEnclosingClass() == null ? "Question." + name : name;
   }
 
   /// Registers a handler for each type. A stalled question delays no other request.
   public static void serve(Node node, List<Class<?>> questions) {
+    Semaphore free = new Semaphore(WAITING_MAX);
     for (Class<?> type : questions) {
-      node.messages().onUnordered(name(type), (body, _) -> answer(node, type, body));
+      node.messages()
+          .onUnordered(
+              name(type),
+              (body, _) -> {
+                if (!free.tryAcquire()) {
+                  String why = WAITING_MAX + " questions are waiting for its protocol";
+                  throw new InboundDispatcher.Unanswered(
+                      new Outcome.Rejected(ErrorCode.OVERLOADED, why));
+                }
+                try {
+                  return answer(node, type, body);
+                } finally {
+                  free.release();
+                }
+              });
     }
   }
 
@@ -70,14 +94,58 @@ public final class ProtocolQuestions {
       byte[] json =
           body.length == 0 || Arrays.equals(body, EMPTY_TEXT) ? new byte[] {'{', '}'} : body;
       if (Codec.JSON_RECORDS.decode(json, type) instanceof Question<?> question) {
+        requireNoNull(question, "the message");
+        requireSameFields(tree(json), tree(Codec.JSON_RECORDS.encode(question)));
         return question;
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | ReflectiveOperationException | RuntimeException e) {
       problem = Payloads.detailText(e);
     }
     throw new InboundDispatcher.Unanswered(
         new Outcome.Rejected(
             ErrorCode.INVALID_ARGUMENT, "the message is not a valid " + name(type) + problem));
+  }
+
+  private static @Nullable Object tree(byte[] json) throws IOException {
+    return Codec.JSON_RECORDS.decode(json, Object.class);
+  }
+
+  /// The codec reads a missing field as null. The protocol would throw, and so stop its node.
+  private static void requireNoNull(@Nullable Object value, String name)
+      throws IOException, ReflectiveOperationException {
+    if (value == null) {
+      throw new IOException(name + " is missing or null");
+    } else if (value instanceof Record) {
+      for (RecordComponent field : value.getClass().getRecordComponents()) {
+        Method accessor = field.getAccessor();
+        accessor.setAccessible(true);
+        requireNoNull(accessor.invoke(value), field.getName());
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      requireNoNull(map.values(), name);
+    } else if (value instanceof Collection<?> items) {
+      for (Object item : items) {
+        requireNoNull(item, "an item of " + name);
+      }
+    }
+  }
+
+  /// The codec skips a misspelt field, and reads a missing number as 0. The protocol would answer
+  /// another question.
+  private static void requireSameFields(@Nullable Object given, @Nullable Object decoded)
+      throws IOException {
+    if (given instanceof Map<?, ?> fields && decoded instanceof Map<?, ?> expected) {
+      if (!fields.keySet().equals(expected.keySet())) {
+        throw new IOException("it needs exactly the fields " + expected.keySet());
+      }
+      for (Object name : fields.keySet()) {
+        requireSameFields(fields.get(name), expected.get(name));
+      }
+    } else if (given instanceof List<?> items && decoded instanceof List<?> expected) {
+      for (int i = 0; i < Math.min(items.size(), expected.size()); i++) {
+        requireSameFields(items.get(i), expected.get(i));
+      }
+    }
   }
 
   /// Decodes the response to a question's request.
