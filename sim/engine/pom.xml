@@ -16,7 +16,7 @@
   <description>The simulator as a test dependency that brings no third-party library.</description>
 
   <properties>
-    <dcore.portable>**/Jdk.java,**/SuiteFlag.java,**/jupiter/*Engine.java,**/Takeover.java,**/jupiter/SessionListener.java,**/SimulatedTest.java,**/OnlySimulated.java,**/PlatformCheck.java</dcore.portable>
+    <dcore.portable>**/Jdk.java,**/SuiteFlag.java,**/jupiter/*Engine.java,**/Takeover.java,**/jupiter/SessionListener.java,**/SimulatedTest.java,**/OnlySimulated.java,**/PlatformGuard.java</dcore.portable>
     <dcore.portable.phase>compile</dcore.portable.phase>
     <!-- All of them are in virtual time. -->
     <dcore.test.parallel>true</dcore.test.parallel>

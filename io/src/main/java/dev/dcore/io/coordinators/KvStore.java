@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 /// increases with every write.
 ///
 /// [KvMutation] and [KvQuery] have more variants than their documentation shows. Fail those with
-/// [ErrorCode#UNSUPPORTED]. Callers then use the documented ones, and only the listing of leases is
-/// unavailable.
+/// [ErrorCode#UNSUPPORTED]. Callers then use the documented ones. Leases cannot be listed, and a
+/// lock refuses more contenders than one scan returns.
 ///
 /// If the store rejects a request for one of the reasons that [KvAnswer.Failed] defines, the future
 /// completes normally with that answer. On any other error the future fails with [KvStoreFailed],

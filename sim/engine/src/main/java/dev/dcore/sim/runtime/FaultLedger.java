@@ -7,8 +7,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The pauses and partitions that are in effect, whoever has injected them: the random schedule, an
-/// aimed fault, a nemesis or the test itself.
+/// The pauses and partitions that have a duration, whoever has injected them: the random schedule,
+/// an aimed fault, a nemesis or the test itself.
 ///
 /// Invariant: the end of one fault never ends another that overlaps it.
 @Internal

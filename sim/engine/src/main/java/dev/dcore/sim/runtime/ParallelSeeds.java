@@ -2,6 +2,7 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.campaign.seeds.Assumption;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.campaign.seeds.Workers;
@@ -35,13 +36,14 @@ public final class ParallelSeeds {
   /// @throws AssertionError naming the failing seeds, with the first one's exception as its cause
   public static void check(List<Long> seeds, LongFunction<String> replay, Property property) {
     NavigableMap<Long, Throwable> failures = new ConcurrentSkipListMap<>();
+    NavigableMap<Long, Throwable> skipped = new ConcurrentSkipListMap<>();
     new SeedRunner(SeedProperties.ofSystem().scope(seeds), false)
         .run(
             seed -> {
               try {
                 property.check(seed);
               } catch (Throwable e) {
-                failures.put(seed, e);
+                (Assumption.hasFailed(e) ? skipped : failures).put(seed, e);
               }
               return true;
             });
@@ -55,6 +57,10 @@ public final class ParallelSeeds {
                   first.getValue(),
                   replay.apply(first.getKey()));
       throw new AssertionError(ShownText.lines(text), first.getValue());
+    } else if (!seeds.isEmpty()
+        && skipped.size() == seeds.size()
+        && skipped.firstEntry().getValue() instanceof RuntimeException assumption) {
+      throw assumption;
     }
   }
 

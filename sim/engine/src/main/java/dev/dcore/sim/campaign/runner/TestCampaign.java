@@ -111,7 +111,11 @@ public final class TestCampaign {
     }
     String report = report(summary, shrinkBudget, it -> it.text(true));
     if (!summary.passed()) {
-      throw new AssertionError((report + delayAdvice(summary)).stripTrailing());
+      Throwable cause =
+          target instanceof MethodTarget && !summary.detailedRuns().isEmpty()
+              ? summary.firstShown().thrown()
+              : null;
+      throw new AssertionError((report + delayAdvice(summary)).stripTrailing(), cause);
     } else if ((findings.hasSimulated() && !isQuiet) || findings.totals().skipped() > 0) {
       System.err.print("dcore: " + report);
     }

@@ -8,7 +8,7 @@ import org.testng.IExecutionListener;
 /// Fails a build that has `-Ddcore.simulate`, but runs TestNG without the JUnit Platform. TestNG
 /// finds it as a service, on any JDK.
 @Internal
-public final class PlatformCheck implements IExecutionListener {
+public final class PlatformGuard implements IExecutionListener {
   @Override
   public void onExecutionStart() {
     if (SuiteFlag.isSet()
