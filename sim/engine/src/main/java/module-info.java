@@ -20,6 +20,7 @@ module dev.dcore.sim.engine {
   requires static jdk.attach;
   requires static org.junit.jupiter.api;
   requires static org.junit.platform.launcher;
+  requires static org.testng;
 
   exports dev.dcore.sim.runtime;
   exports dev.dcore.sim.time;

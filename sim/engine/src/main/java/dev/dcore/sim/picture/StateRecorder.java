@@ -91,6 +91,7 @@ final class StateRecorder {
   }
 
   /// A node handles frames in the order of their arrival, so it has dropped all earlier ones.
+  @SuppressWarnings("ReferenceEquality") // Equal frames are still different messages.
   private Effect take(SimProcess node, byte[] frame) {
     var waiting = arrivals.computeIfAbsent(node.index(), _ -> new TreeMap<>());
     for (var atOnce : waiting.headMap(simulation.queue().nowNanos(), true).entrySet()) {
