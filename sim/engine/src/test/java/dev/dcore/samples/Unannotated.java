@@ -111,7 +111,9 @@ public final class Unannotated {
     @Test
     void both() throws InterruptedException {
       together(() -> hits++, () -> hits++);
-      new Buggy().deadlocks();
+      Object left = new Object();
+      Object right = new Object();
+      together(() -> Buggy.lock(left, right), () -> Buggy.lock(right, left));
     }
   }
 

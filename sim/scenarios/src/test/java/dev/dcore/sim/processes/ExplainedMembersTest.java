@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -298,6 +299,34 @@ final class ExplainedMembersTest {
         report,
         "calls acquire(5m) on the election \"boss\" -> token ",
         "calls lock() on the election \"boss\", which main \"main\" acquired at");
+  }
+
+  @Test
+  void aReadGoesStaleWhileItsThreadSleeps() {
+    String report =
+        reportOf(
+            attempt(
+                1,
+                NO_FAULTS,
+                Tracer::attach,
+                _ -> {
+                  var keys = LocalCluster.start(1).node(1).keyValues();
+                  keys.put("count", "0");
+                  FutureTask<?> other =
+                      new FutureTask<>(
+                          () -> {
+                            Thread.sleep(200);
+                            keys.put("count", "5");
+                            return keys;
+                          });
+                  var _ = Thread.ofVirtual().name("other").start(other);
+                  String seen = keys.get("count").orElseThrow();
+                  Thread.sleep(500);
+                  keys.put("count", seen + "1");
+                  assertEquals(Optional.of("51"), keys.get("count"));
+                }));
+
+    assertShows(report, "- stale read: main \"main\" gets \"0\" for \"count\"");
   }
 
   @Test

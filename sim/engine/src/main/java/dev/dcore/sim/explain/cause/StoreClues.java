@@ -1,6 +1,7 @@
 package dev.dcore.sim.explain.cause;
 
 import dev.dcore.sim.explain.spans.Explanation.Clue;
+import dev.dcore.sim.explain.spans.Lane;
 import dev.dcore.sim.explain.spans.Span;
 import dev.dcore.sim.explain.spans.Span.Kind;
 import dev.dcore.sim.explain.spans.Words;
@@ -61,9 +62,15 @@ final class StoreClues {
         .sorted(BY_COMMIT)
         .forEach(each -> writes.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
     List<Clue> clues = new ArrayList<>();
+    // Outside a request or a job, a thread may wait for any time between its read and its write.
+    Map<Lane, Map<String, Span>> readsOfThreads = new LinkedHashMap<>();
     for (Activity activity : activities) {
-      Map<String, Span> reads = new TreeMap<>();
+      Map<String, Span> readsOfActivity = new TreeMap<>();
       for (Span each : activity.actions) {
+        Map<String, Span> reads =
+            unitOf(each).parent() == null
+                ? readsOfThreads.computeIfAbsent(each.caller().lane(), _ -> new TreeMap<>())
+                : readsOfActivity;
         String key = each.key();
         if (key != null && each.kind() == Kind.READ && !each.hasFailed()) {
           reads.put(key, each);
