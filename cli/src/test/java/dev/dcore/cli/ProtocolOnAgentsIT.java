@@ -49,6 +49,7 @@ final class ProtocolOnAgentsIT {
 
       assertPrints(0, "777", dcore.run("request", "n1", "Abd.Write", "{\"value\": 777}"));
       dcore.run("request", "n1", "Abd.Write", "{\"vaule\": 7}").says(1, "the fields [value]");
+      dcore.run("request", "n1", "Abd.Write", "{\"value\": 1} 2").says(1, "one well-formed JSON");
       dcore.run("request", "n1", "Abd.Write").says(1, "the fields [value]");
       dcore
           .run("chaos", "random", "--for", "1s", "--expect", "app.errors < 1")

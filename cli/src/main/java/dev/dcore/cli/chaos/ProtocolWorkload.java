@@ -5,6 +5,7 @@ import dev.dcore.cli.applications.ApplicationFiles;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.Codec;
 import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.messaging.MessagingApi;
@@ -111,10 +112,10 @@ final class ProtocolWorkload {
       request(0, choice);
       soFar = results();
       if (!soFar.violation.isEmpty()) {
+        System.err.println(ShownText.lines(soFar.violation));
         throw new CommandFailed(
-            "the protocol disagrees with its model before any fault; if the cluster has been used,"
-                + " start a new one. "
-                + soFar.violation);
+            "the protocol disagrees with its model before any fault: fix it, or start a new"
+                + " cluster if an earlier run has left state behind");
       } else if (soFar.errors > REHEARSED + soFar.answered) {
         throw new CommandFailed("the protocol does not answer: " + lastError());
       }

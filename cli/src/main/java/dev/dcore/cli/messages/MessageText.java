@@ -1,5 +1,6 @@
 package dev.dcore.cli.messages;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
@@ -17,9 +18,11 @@ public final class MessageText {
   public static byte[] bytes(String argument) throws IOException {
     String text = argument.strip();
     if (text.startsWith("{") || text.startsWith("[")) {
-      try {
-        var _ = JSON.std.anyFrom(text);
-        return text.getBytes(StandardCharsets.UTF_8);
+      try (JsonParser parser = JSON.std.createParser(text)) {
+        var _ = JSON.std.anyFrom(parser);
+        if (parser.nextToken() == null) {
+          return text.getBytes(StandardCharsets.UTF_8);
+        }
       } catch (IOException _) {
         // This is plain text that merely starts like JSON, such as "[WARN] disk full".
       }

@@ -14,8 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
@@ -93,9 +95,12 @@ public final class ProtocolQuestions {
     try {
       byte[] json =
           body.length == 0 || Arrays.equals(body, EMPTY_TEXT) ? new byte[] {'{', '}'} : body;
+      if (!(tree(json) instanceof Map<?, ?> fields)) {
+        throw new IOException("it must be one well-formed JSON object");
+      }
       if (Codec.JSON_RECORDS.decode(json, type) instanceof Question<?> question) {
         requireNoNull(question, "the message");
-        requireSameFields(tree(json), tree(Codec.JSON_RECORDS.encode(question)));
+        requireSameFields(fields, tree(Codec.JSON_RECORDS.encode(question)));
         return question;
       }
     } catch (IOException | ReflectiveOperationException | RuntimeException e) {
@@ -135,8 +140,8 @@ public final class ProtocolQuestions {
   private static void requireSameFields(@Nullable Object given, @Nullable Object decoded)
       throws IOException {
     if (given instanceof Map<?, ?> fields && decoded instanceof Map<?, ?> expected) {
-      if (!fields.keySet().equals(expected.keySet())) {
-        throw new IOException("it needs exactly the fields " + expected.keySet());
+      if (!namesOf(fields).equals(namesOf(expected))) {
+        throw new IOException("it needs exactly the fields " + namesOf(expected));
       }
       for (Object name : fields.keySet()) {
         requireSameFields(fields.get(name), expected.get(name));
@@ -146,6 +151,13 @@ public final class ProtocolQuestions {
         requireSameFields(items.get(i), expected.get(i));
       }
     }
+  }
+
+  /// The tag of a sealed type's variant is no field, and the request's name may stand for it.
+  private static Set<?> namesOf(Map<?, ?> object) {
+    Set<?> names = new LinkedHashSet<>(object.keySet());
+    names.remove("@type");
+    return names;
   }
 
   /// Decodes the response to a question's request.
