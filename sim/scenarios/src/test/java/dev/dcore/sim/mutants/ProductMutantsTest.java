@@ -21,7 +21,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               "return resource.ownedBy(host, run, reason, Math.max(resource.epoch(), floor -"
                   + " created) + 1);",
               "return resource.ownedBy(host, run, reason, resource.epoch() + 1);",
-              678),
+              28),
           new Mutant(
               "numbers-a-topics-messages-again-after-a-restore",
               KERNEL + "topic/TopicState.java",
@@ -86,7 +86,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               NODE + "queue/HandlerWorker.java",
               "handlerThread.interrupt();",
               "",
-              97),
+              58),
           new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",

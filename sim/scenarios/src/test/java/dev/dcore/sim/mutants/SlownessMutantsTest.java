@@ -29,7 +29,7 @@ class SlownessMutantsTest extends ScenarioMutantsTest {
               KERNEL + "store/Client.java",
               "onLateReply(from, reply, effects);",
               "",
-              7));
+              5));
 
   SlownessMutantsTest() {
     super(MUTANTS, SlowFailoverRun.class);
