@@ -5,6 +5,7 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Node;
+import dev.dcore.node.json.Variants;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -91,24 +92,22 @@ public final class ProtocolQuestions {
 
   private static Question<?> question(Class<?> type, byte[] body)
       throws InboundDispatcher.Unanswered {
-    String problem = ": it is null";
     try {
       byte[] json =
           body.length == 0 || Arrays.equals(body, EMPTY_TEXT) ? new byte[] {'{', '}'} : body;
       if (!(tree(json) instanceof Map<?, ?> fields)) {
         throw new IOException("it must be one well-formed JSON object");
       }
-      if (Codec.JSON_RECORDS.decode(json, type) instanceof Question<?> question) {
-        requireNoNull(question, "the message");
-        requireSameFields(fields, tree(Codec.JSON_RECORDS.encode(question)));
-        return question;
-      }
+      Question<?> question = (Question<?>) Codec.JSON_RECORDS.decode(json, type);
+      requireNoNull(question, "the message");
+      requireSameFields(fields, tree(Codec.JSON_RECORDS.encode(question)));
+      return question;
     } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-      problem = Payloads.detailText(e);
+      throw new InboundDispatcher.Unanswered(
+          new Outcome.Rejected(
+              ErrorCode.INVALID_ARGUMENT,
+              "the message is not a valid " + name(type) + Payloads.detailText(e)));
     }
-    throw new InboundDispatcher.Unanswered(
-        new Outcome.Rejected(
-            ErrorCode.INVALID_ARGUMENT, "the message is not a valid " + name(type) + problem));
   }
 
   private static @Nullable Object tree(byte[] json) throws IOException {
@@ -156,7 +155,7 @@ public final class ProtocolQuestions {
   /// The tag of a sealed type's variant is no field, and the request's name may stand for it.
   private static Set<?> namesOf(Map<?, ?> object) {
     Set<?> names = new LinkedHashSet<>(object.keySet());
-    names.remove("@type");
+    names.remove(Variants.FIELD);
     return names;
   }
 
