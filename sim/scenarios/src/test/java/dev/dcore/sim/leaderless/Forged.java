@@ -2,16 +2,22 @@ package dev.dcore.sim.leaderless;
 
 import static dev.dcore.kernel.crdt.Consistency.ONE;
 import static dev.dcore.sim.leaderless.Trio.MAP;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.DurableKeys;
+import dev.dcore.kernel.service.Handler;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 
@@ -97,5 +103,32 @@ final class Forged {
     trio.cluster.runFor(Duration.ofSeconds(1));
     trio.n2.services(List.of(host -> new Leaderless(host, trio.config)));
     trio.restart(trio.n2);
+  }
+
+  /// Returns a host whose replica replies with the mark 0 for every member, as one that knows no
+  /// marks does.
+  static Host reportingNoMarks(Host host) {
+    InvocationHandler calls =
+        (_, method, arguments) -> {
+          if (method.getName().equals("serve") && arguments[0].equals("dcore.crdt")) {
+            Handler real = (Handler) arguments[1];
+            arguments[1] =
+                (Handler)
+                    (from, body, answer) ->
+                        real.serve(from, body, it -> answer.accept(withoutMarks(it)));
+          }
+          return method.invoke(host, arguments);
+        };
+    return (Host)
+        Proxy.newProxyInstance(Host.class.getClassLoader(), new Class<?>[] {Host.class}, calls);
+  }
+
+  /// A counted member is encoded as its name (field 1), followed by its mark (field 2).
+  private static Outcome withoutMarks(Outcome reply) {
+    if (!(reply instanceof Outcome.Ok(byte[] body))) {
+      return reply;
+    }
+    String text = new String(body, ISO_8859_1).replaceAll("(\\x0a\\x02n\\d\\x10).", "$1\0");
+    return new Outcome.Ok(text.getBytes(ISO_8859_1));
   }
 }

@@ -16,6 +16,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.sim.runtime.SimProcess;
@@ -62,6 +63,21 @@ class WhoCountsTest {
 
     assertEquals(Refusal.NONE, write(trio, 0, MAJORITY));
     assertEquals(ErrorCode.UNAVAILABLE, write(trio, 0, ALL).code());
+  }
+
+  /// Such a member accepts any four of the seven as a majority, which need not include n1 or n2.
+  @Test
+  void aMemberThatIgnoresMarksMakesTheOthersWaitForAMajorityOfAll() {
+    Trio trio = marked(THREE, "LLL----");
+    SimProcess n7 = trio.cluster.nodes().getLast();
+    n7.services(List.of(host -> new Leaderless(Forged.reportingNoMarks(host), THREE)));
+    trio.restart(n7);
+    trio.enrolAll();
+    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+
+    trio.cluster.nodes().subList(2, 6).forEach(SimProcess::kill);
+    String refusal = write(trio, 0, MAJORITY).sentence();
+    assertTrue(refusal.contains("needs 4 of 7 replicas"), refusal);
   }
 
   @Test
