@@ -1,7 +1,6 @@
 package dev.dcore.cli.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.dcore.sim.script.Script;
 import dev.dcore.sim.script.SimulatedWorld;
@@ -34,7 +33,6 @@ final class BothWorldsIT {
       })
   void aScriptPassesBothSimulatedAndOnRealSockets(String name) throws IOException {
     Script script = read(name);
-    assertFalse(script.needsSimulation());
 
     Script happened;
     try (RealWorld real = new RealWorld()) {

@@ -44,12 +44,4 @@ public record Effort(
   public Effort withTime(Duration time) {
     return new Effort(threads, memoryBytes, time, symmetry, independence);
   }
-
-  public Effort withSymmetry(boolean symmetry) {
-    return new Effort(threads, memoryBytes, time, symmetry, independence);
-  }
-
-  public Effort withIndependence(boolean independence) {
-    return new Effort(threads, memoryBytes, time, symmetry, independence);
-  }
 }

@@ -43,9 +43,4 @@ public record DiskFaults(
   public DiskFaults withStalls(double probability) {
     return new DiskFaults(readFails, writeFails, syncFails, probability, misdirected, rots);
   }
-
-  /// Returns a copy with these probabilities of silent corruption during a sync.
-  public DiskFaults withRot(double misdirections, double flips) {
-    return new DiskFaults(readFails, writeFails, syncFails, stalls, misdirections, flips);
-  }
 }

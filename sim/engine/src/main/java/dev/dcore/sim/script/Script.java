@@ -80,9 +80,4 @@ public record Script(List<Block> blocks) {
     return new Script(
         blocks.stream().map(block -> block.withOutput(run.perform(block.directive))).toList());
   }
-
-  /// Returns whether the script uses faults that only the simulator can inject.
-  public boolean needsSimulation() {
-    return blocks.stream().anyMatch(block -> Directive.of(block.directive).simulated());
-  }
 }

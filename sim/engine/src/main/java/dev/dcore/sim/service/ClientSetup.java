@@ -13,29 +13,19 @@ public record ClientSetup(
     int clients, Function<Choice, ?> requests, SequentialModel<?, ?, ?> model) {
   private static final ScopedValue<Boolean> WANTED = ScopedValue.newInstance();
 
-  /// Ends `simulate` for [#of].
-  private static final class Found extends Error {
-    private static final long serialVersionUID = 1;
-    private final transient ClientSetup workload;
-
-    Found(ClientSetup workload) {
-      this.workload = workload;
-    }
-  }
-
   /// Runs `simulate` until it starts the clients of a service.
   public static Optional<ClientSetup> of(Consumer<Trial> simulate, int nodes) {
     try {
       ScopedValue.where(WANTED, true).run(() -> simulate.accept(new Trial(1, nodes)));
       return Optional.empty();
-    } catch (Found found) {
-      return Optional.of(found.workload);
+    } catch (CutShort cut) {
+      return Optional.of((ClientSetup) cut.found);
     }
   }
 
   void offer() {
     if (WANTED.isBound() && !(model instanceof MachineModel)) {
-      throw new Found(this);
+      throw new CutShort(this);
     }
   }
 }

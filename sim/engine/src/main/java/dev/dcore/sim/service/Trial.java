@@ -149,20 +149,10 @@ public final class Trial {
     trial.onlyLists = true;
     try {
       simulate.accept(trial);
-    } catch (Listed listed) {
-      return listed.services;
+    } catch (CutShort cut) {
+      return List.of((Service.Factory[]) cut.found);
     }
     throw new IllegalArgumentException("simulate starts no cluster: it needs trial.start(…)");
-  }
-
-  /// Ends `simulate` for [#servicesOf].
-  private static final class Listed extends Error {
-    private static final long serialVersionUID = 1;
-    private final transient List<Service.Factory> services;
-
-    Listed(List<Service.Factory> services) {
-      this.services = services;
-    }
   }
 
   /// Starts a cluster like [SimulatedCluster#start].
@@ -182,7 +172,7 @@ public final class Trial {
       throw new IllegalArgumentException(
           "a state machine is deployed by an Application, not by trial.replicated");
     } else if (onlyLists) {
-      throw new Listed(List.of(services));
+      throw new CutShort(services);
     }
     SimulatedCluster newCluster = new SimulatedCluster(this, machine, subject);
     cluster = newCluster; // Assign first, so that cluster() works even if the start fails.

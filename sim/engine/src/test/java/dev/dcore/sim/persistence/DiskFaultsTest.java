@@ -251,7 +251,7 @@ final class DiskFaultsTest {
     int misdirected = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
       Machine machine = withFile(seed, filled(4 * SECTOR, 1));
-      machine.disk().failWith(DiskFaults.NONE.withRot(1, 0));
+      machine.disk().failWith(new DiskFaults(0, 0, 0, 0, /* misdirected= */ 1, 0));
       machine.run(disk -> disk.write(1, "f", SECTOR, filled(SECTOR, 2)));
       machine.run(disk -> disk.sync(2, "f"));
       assertEquals(2, machine.read("f")[SECTOR], "the system's memory is right");

@@ -121,8 +121,8 @@ final class ScriptTest {
 
   @Test
   void networkFaultsNeedTheSimulator() {
-    assertTrue(Script.parse("split n1\n----\n").needsSimulation());
-    assertFalse(Script.parse("kill n1\n----\n").needsSimulation());
+    assertTrue(Directive.of("split n1").simulated());
+    assertFalse(Directive.of("kill n1").simulated());
   }
 
   private static void assertSays(String sentence, String text) {

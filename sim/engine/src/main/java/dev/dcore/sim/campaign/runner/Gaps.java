@@ -95,7 +95,7 @@ public final class Gaps {
     if (findings.subject().faultsNamed()) {
       return List.of(OTHER_FAULTS);
     }
-    // A result of release 0.5 does not say which faults are relevant.
+    // If the evidence does not say whether a fault is relevant, it is if the run counted it.
     Map<FaultKind, Boolean> relevant = findings.evidence().relevantFaults();
     List<String> names =
         Stream.of(FaultKind.values())

@@ -4,8 +4,8 @@ import dev.dcore.sim.check.Step;
 import java.util.AbstractList;
 import java.util.List;
 
-/// The steps of a counterexample, together with what each of them changed. It is a list because the
-/// released records of a verdict cannot gain a component.
+/// The steps of a counterexample, together with what each of them changed. It is a list because a
+/// verdict's public record exposes only the steps.
 public final class ExplainedRun extends AbstractList<Step> {
   private final List<Step> run;
   private final List<List<String>> changes;

@@ -48,7 +48,8 @@ class ModelCheckTest {
   private static final NodeId N1 = new NodeId(0, 1);
   private static final NodeId N2 = new NodeId(0, 2);
   private static final Bounds TWO = Bounds.DEFAULT.withNodes(2);
-  private static final Effort PLAIN = Effort.DEFAULT.withSymmetry(false).withIndependence(false);
+  private static final Effort PLAIN =
+      ReductionsTest.withoutSymmetry(Effort.DEFAULT, /* independence= */ false);
   private static final byte[] ONE = {1};
 
   private static int staticCount;

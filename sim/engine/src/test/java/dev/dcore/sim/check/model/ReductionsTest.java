@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ReductionsTest {
   private static final Effort REDUCED = Effort.DEFAULT;
-  private static final Effort PLAIN = REDUCED.withSymmetry(false).withIndependence(false);
+  private static final Effort PLAIN = withoutSymmetry(REDUCED, /* independence= */ false);
 
   @Test
   @Tag("soak")
@@ -52,7 +52,8 @@ class ReductionsTest {
     int ends = 0;
     for (long seed = 1; seed <= Soak.size("dcore.search.protocols", 20, 1000); seed++) {
       Set<String> plain = ends(seed, PLAIN);
-      assertEquals(plain, ends(seed, REDUCED.withSymmetry(false)), "seed " + seed);
+      assertEquals(
+          plain, ends(seed, withoutSymmetry(REDUCED, /* independence= */ true)), "seed " + seed);
       ends += plain.size();
     }
     assertTrue(ends > 0);
@@ -88,5 +89,9 @@ class ReductionsTest {
 
   private static int length(CheckResult result) {
     return assertInstanceOf(CheckResult.Verdict.Violated.class, result.verdict()).run().size();
+  }
+
+  static Effort withoutSymmetry(Effort effort, boolean independence) {
+    return new Effort(effort.threads(), effort.memoryBytes(), effort.time(), false, independence);
   }
 }

@@ -80,13 +80,7 @@ public final class StoreCrashScenario {
     return run(StoreProcess::ofGroup, seed);
   }
 
-  /// Runs one seed with the state in a simulated RocksDB instead of memory. Even seeds test the
-  /// only replica of a Raft group, and odd seeds test a standalone store.
-  public static CrashReport runKeptState(long seed) {
-    return run(seed % 2 == 0 ? StoreProcess::ofGroupOnDisk : StoreProcess::standaloneOnDisk, seed);
-  }
-
-  private static CrashReport run(StoreProcess.Kind store, long seed) {
+  static CrashReport run(StoreProcess.Kind store, long seed) {
     return new StoreCrashScenario(
             store, seed, Choices.recorded(seed, NAME, RunChoices.plain(), false))
         .run();

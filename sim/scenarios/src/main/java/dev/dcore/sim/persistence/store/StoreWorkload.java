@@ -18,7 +18,7 @@ import java.util.List;
 public final class StoreWorkload implements CrashSubject<StoreHistory> {
   private final StoreProcess.Kind kind;
 
-  private StoreWorkload(StoreProcess.Kind kind) {
+  StoreWorkload(StoreProcess.Kind kind) {
     this.kind = kind;
   }
 
@@ -30,11 +30,6 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
   /// Returns the workload for the only replica of a Raft group.
   public static StoreWorkload ofReplica() {
     return new StoreWorkload(StoreProcess::ofGroup);
-  }
-
-  /// Like [#ofReplica], but with the state in a simulated RocksDB instead of memory.
-  public static StoreWorkload ofKeptState() {
-    return new StoreWorkload(StoreProcess::ofGroupOnDisk);
   }
 
   @Override

@@ -27,7 +27,9 @@ final class StoreCrashScenarioTest {
 
   @Seeds(value = 50, replay = REPLAY)
   void aStateThatKeepsItselfLosesNothingAcknowledged(long seed) {
-    StoreCrashScenario.runKeptState(seed).assertPassed();
+    StoreProcess.Kind store =
+        seed % 2 == 0 ? StoreProcess::ofGroupOnDisk : StoreProcess::standaloneOnDisk;
+    StoreCrashScenario.run(store, seed).assertPassed();
   }
 
   @Seeds(4)
@@ -58,7 +60,8 @@ final class StoreCrashScenarioTest {
   @Test
   @Tag("slow")
   void noCrashLosesAcknowledgedWritesWithADurableBackend() {
-    CrashReport report = CrashMatrix.of(StoreWorkload.ofKeptState()).withStrides(5, 61, 17).run();
+    CrashReport report =
+        CrashMatrix.of(new StoreWorkload(StoreProcess::ofGroupOnDisk)).withStrides(5, 61, 17).run();
 
     report.assertPassed();
     assertTrue(report.cases().get("crashes in recovery") > 200, report::toString);
