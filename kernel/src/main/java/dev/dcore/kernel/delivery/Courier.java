@@ -90,38 +90,9 @@ public final class Courier implements Service {
   /// The result of a [Send].
   ///
   /// @param number the first message's sequence number, or 0 if the messages were refused
-  /// @param refusal why they were refused, or an empty string. The field holds an error code and a
-  ///   message, packed into one string. Its accessor returns only the message
-  public record Sent(long number, String refusal) {
-    Sent(ErrorCode code, String refusal) {
-      this(0, new Refusal(code, refusal).packed());
-    }
-
-    /// The code of the refusal.
-    public ErrorCode code() {
-      return Refusal.unpack(refusal).code();
-    }
-
-    @Override
-    public String refusal() {
-      return Refusal.unpack(refusal).sentence();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Sent that
-          && number == that.number
-          && refusal().equals(that.refusal());
-    }
-
-    @Override
-    public int hashCode() {
-      return Long.hashCode(number);
-    }
-
-    @Override
-    public String toString() {
-      return "Sent[number=" + number + ", refusal=" + refusal() + "]";
+  public record Sent(long number, Refusal refusal) {
+    Sent(ErrorCode code, String reason) {
+      this(0, new Refusal(code, reason));
     }
   }
 

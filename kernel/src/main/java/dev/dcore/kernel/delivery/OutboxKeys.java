@@ -2,6 +2,7 @@ package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -297,11 +298,10 @@ final class OutboxKeys {
   /// sent after a restart.
   private static Courier.Sent toResult(long number, String failure, boolean attempted) {
     if (failure.isEmpty()) {
-      return new Courier.Sent(number, "");
+      return new Courier.Sent(number, Refusal.NONE);
     }
-    return attempted
-        ? new Courier.Sent(ErrorCode.INDETERMINATE, failure)
-        : new Courier.Sent(0, failure);
+    return new Courier.Sent(
+        attempted ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, failure);
   }
 
   /// Dequeues the messages for one write, and groups them into batches.

@@ -108,16 +108,8 @@ public final class Messenger implements Service {
   /// The callback for a one-way message that has been sent or refused.
   @FunctionalInterface
   public interface Sent {
-    /// Reports the result of the send.
-    ///
-    /// @param members the number of recipients
-    /// @param refusal why the message was not sent, or empty
-    void told(int members, String refusal);
-
-    /// Called for a message that is not sent. By default, passes the error message to [#told].
-    default void refused(Refusal why) {
-      told(0, why.sentence());
-    }
+    /// @param members the number of recipients, or 0 if the message was refused
+    void accept(int members, Refusal refusal);
   }
 
   /// Sends a request. The answer is its outcome.
@@ -255,11 +247,12 @@ public final class Messenger implements Service {
   private void tell(Outgoing message, Set<Lane> lanes) {
     Member to = member(message.to());
     if (to == null) {
-      message.sent().refused(new Refusal(ErrorCode.NOT_FOUND, notAliveMessage(message.to())));
+      message.sent().accept(0, new Refusal(ErrorCode.NOT_FOUND, notAliveMessage(message.to())));
     } else if (!add(to, message, lanes)) {
       message
           .sent()
-          .refused(
+          .accept(
+              0,
               new Refusal(ErrorCode.OVERLOADED, "too many messages are queued for " + to.name()));
     }
   }
@@ -272,7 +265,7 @@ public final class Messenger implements Service {
         members++;
       }
     }
-    message.sent().told(members, "");
+    message.sent().accept(members, Refusal.NONE);
   }
 
   /// Queues a message on its lane. Returns false if the queue is full.
@@ -286,13 +279,9 @@ public final class Messenger implements Service {
   private void send(Lane lane, SendWindow window) {
     long position = window.sent();
     for (List<Outgoing> next = window.next(); !next.isEmpty(); next = window.next()) {
-      String refusal = tell(lane, position, next);
+      Refusal refusal = new Refusal(ErrorCode.UNAVAILABLE, tell(lane, position, next));
       for (Outgoing each : next) {
-        if (refusal.isEmpty()) {
-          each.sent().told(1, "");
-        } else {
-          each.sent().refused(new Refusal(ErrorCode.UNAVAILABLE, refusal));
-        }
+        each.sent().accept(refusal.isEmpty() ? 1 : 0, refusal);
       }
       position = window.sent();
     }
@@ -394,7 +383,9 @@ public final class Messenger implements Service {
           requester.send(
               deferredRequest.to(), deferredRequest.letter(), left, deferredRequest.answer());
         } else {
-          deferredRequest.answer().accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, refusal));
+          deferredRequest
+              .answer()
+              .accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, refusal.sentence()));
         }
       }
     };

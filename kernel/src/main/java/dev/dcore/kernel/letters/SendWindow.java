@@ -105,7 +105,7 @@ final class SendWindow {
 
   /// Fails all queued letters, because the member is gone.
   void end(String reason) {
-    waiting.forEach(each -> each.sent().refused(new Refusal(ErrorCode.NOT_FOUND, reason)));
+    waiting.forEach(each -> each.sent().accept(0, new Refusal(ErrorCode.NOT_FOUND, reason)));
     waiting.clear();
   }
 }

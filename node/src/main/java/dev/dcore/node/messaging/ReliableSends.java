@@ -88,7 +88,7 @@ final class ReliableSends {
                           ? Failures.causeOf(failure)
                           : sent.refusal().isEmpty()
                               ? null
-                              : new MessageFailed(sent.code(), sent.refusal());
+                              : new MessageFailed(sent.refusal().code(), sent.refusal().sentence());
                   long firstNumber = refusal == null ? sent.number() : 0;
                   int count = take(route, batch).size();
                   for (int i = 0; i < count; i++) {

@@ -199,20 +199,18 @@ final class SendQueue {
       this.answer = answer;
     }
 
-    /// Called once the message has been sent to `members` recipients. It runs on the loop, so it
-    /// never races with [#onMembersChanged], which clears the cached counts.
+    /// Runs on the loop, so it never races with [#onMembersChanged], which clears the cached
+    /// counts.
     @Override
-    public void told(int members, String refusal) {
+    public void accept(int members, Refusal refusal) {
       pendingSends.remove(this);
-      recipientCounts.put(to, members);
-      bus.scheduler().execute(() -> future.complete(answer.apply(members)));
-    }
-
-    @Override
-    public void refused(Refusal refusal) {
-      pendingSends.remove(this);
-      accepted = null;
-      fail(new MessageFailed(refusal.code(), refusal.sentence()));
+      if (refusal.isEmpty()) {
+        recipientCounts.put(to, members);
+        bus.scheduler().execute(() -> future.complete(answer.apply(members)));
+      } else {
+        accepted = null;
+        fail(new MessageFailed(refusal.code(), refusal.sentence()));
+      }
     }
 
     /// Called on the loop once it has sent or queued the message.

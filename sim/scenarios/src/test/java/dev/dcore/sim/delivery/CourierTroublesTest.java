@@ -103,14 +103,15 @@ class CourierTroublesTest {
   }
 
   private String send(String to, long timeoutNanos) {
-    return cluster.ask(sender, message(to, timeoutNanos)).orElseThrow().refusal();
+    return cluster.ask(sender, message(to, timeoutNanos)).orElseThrow().refusal().sentence();
   }
 
   @Test
   void messagesThatWereHandledLeaveTheirRoom() {
     for (int round = 0; round < 20; round++) {
       for (int i = 0; i < 50; i++) {
-        sender.ask(message(receiver.name(), HOUR), sent -> assertEquals("", sent.refusal()));
+        sender.ask(
+            message(receiver.name(), HOUR), sent -> assertEquals("", sent.refusal().sentence()));
       }
       cluster.runFor(Duration.ofSeconds(1));
     }
@@ -149,8 +150,9 @@ class CourierTroublesTest {
     sender.disk().failWith(new DiskFaults(0, 0, 1, 0, 0, 0));
     Courier.Send send = message(receiver.name(), HOUR);
 
-    assertEquals(ErrorCode.INDETERMINATE, cluster.ask(sender, send).orElseThrow().code());
-    assertEquals(ErrorCode.FAILED_PRECONDITION, cluster.ask(sender, send).orElseThrow().code());
+    assertEquals(ErrorCode.INDETERMINATE, cluster.ask(sender, send).orElseThrow().refusal().code());
+    assertEquals(
+        ErrorCode.FAILED_PRECONDITION, cluster.ask(sender, send).orElseThrow().refusal().code());
   }
 
   @Test
