@@ -92,6 +92,10 @@ module dev.dcore.node {
       dev.dcore.kernel;
   opens dev.dcore.node.gossip to
       dev.dcore.kernel;
+  opens dev.dcore.node.messaging to
+      dev.dcore.kernel;
+  opens dev.dcore.node.resources to
+      dev.dcore.kernel;
 
   uses dev.dcore.io.coordinators.KvConnector;
   uses dev.dcore.node.base.Implementation;

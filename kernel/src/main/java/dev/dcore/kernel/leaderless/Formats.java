@@ -70,11 +70,7 @@ final class Formats {
   record Stored(long residual, List<Sibling> siblings) {}
 
   private static final RecordCodec<VoterSet.Voter> VOTER =
-      RecordCodec.<VoterSet.Voter>of("voter")
-          .id(1, VoterSet.Voter::id)
-          .text(2, VoterSet.Voter::name)
-          .flag(3, VoterSet.Voter::ready)
-          .build(in -> new VoterSet.Voter(in.id(1), in.text(2), in.flag(3)));
+      RecordCodec.plain("voter", VoterSet.Voter.class);
 
   static final RecordCodec<VoterSet> VOTER_SET =
       RecordCodec.<VoterSet>of("set of voters")

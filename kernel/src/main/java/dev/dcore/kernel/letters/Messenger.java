@@ -88,11 +88,7 @@ public final class Messenger implements Service {
   private record BufferedInput(int bytes, Runnable process) {}
 
   private record Progress(boolean topic, long position) {
-    static final RecordCodec<Progress> CODEC =
-        RecordCodec.<Progress>of("progress")
-            .flag(1, Progress::topic)
-            .number(2, Progress::position)
-            .build(in -> new Progress(in.flag(1), in.number(2)));
+    static final RecordCodec<Progress> CODEC = RecordCodec.plain("progress", Progress.class);
   }
 
   /// A one-way message. It arrives unless the connection to the member breaks.

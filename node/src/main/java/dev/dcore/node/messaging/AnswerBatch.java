@@ -8,31 +8,16 @@ import java.util.List;
 ///
 /// @param ended whether this is the last batch
 /// @param failure why the stream ended early, or an empty string
-record AnswerBatch(List<Answer> answers, boolean ended, String failure) {
-  record Answer(byte[] body) {
-    private static final RecordCodec<Answer> CODEC =
-        RecordCodec.<Answer>of("answer")
-            .bytes(1, Answer::body)
-            .build(in -> new Answer(in.bytes(1)));
-  }
+record AnswerBatch(List<byte[]> answers, boolean ended, String failure) {
 
-  static final RecordCodec<AnswerBatch> CODEC =
-      RecordCodec.<AnswerBatch>of("answers")
-          .list(1, Answer.CODEC, AnswerBatch::answers)
-          .flag(2, AnswerBatch::ended)
-          .text(3, AnswerBatch::failure)
-          .build(in -> new AnswerBatch(in.list(1, Answer.CODEC), in.flag(2), in.text(3)));
+  static final RecordCodec<AnswerBatch> CODEC = RecordCodec.plain("answers", AnswerBatch.class);
 
   /// Opens a stream by sending a message to the named handler. The reply is a [Next] that carries
   /// the new stream's id.
   record Begin(String name, byte[] message) {
     static final String NAME = "dcore-stream";
 
-    static final RecordCodec<Begin> CODEC =
-        RecordCodec.<Begin>of("begin")
-            .text(1, Begin::name)
-            .bytes(2, Begin::message)
-            .build(in -> new Begin(in.text(1), in.bytes(2)));
+    static final RecordCodec<Begin> CODEC = RecordCodec.plain("begin", Begin.class);
   }
 
   /// Requests the next batch. Repeating a request returns the same batch again, so retries are

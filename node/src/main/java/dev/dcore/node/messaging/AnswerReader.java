@@ -24,7 +24,7 @@ final class AnswerReader<A> implements Iterator<A> {
   private final Class<A> type;
   private final Duration timeout;
   private final long stream;
-  private final Deque<AnswerBatch.Answer> buffered = new ArrayDeque<>();
+  private final Deque<byte[]> buffered = new ArrayDeque<>();
   private final Backoff backoff;
 
   /// The number of the batch being requested. Repeating a number returns the same batch, so retries
@@ -105,7 +105,7 @@ final class AnswerReader<A> implements Iterator<A> {
       throw new NoSuchElementException();
     }
     try {
-      return bus.payloads().decode(buffered.remove().body(), type);
+      return bus.payloads().decode(buffered.remove(), type);
     } catch (IOException | RuntimeException e) {
       throw MessageBus.failed(
           ErrorCode.INDETERMINATE,

@@ -36,7 +36,7 @@ final class AnswerSource {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   private @Nullable Thread reader;
-  private List<AnswerBatch.Answer> ready = new ArrayList<>();
+  private List<byte[]> ready = new ArrayList<>();
   private int bytes;
   private AnswerBatch lastBatch = new AnswerBatch(List.of(), false, "");
   private long lastSequence;
@@ -102,7 +102,7 @@ final class AnswerSource {
         () -> closed || bytes == 0 || bytes + answer.length <= BYTES_MAX)) {
       throw new IOException("the receiver read nothing for " + idleTimeout.toSeconds() + " s");
     }
-    ready.add(new AnswerBatch.Answer(answer));
+    ready.add(answer);
     bytes += answer.length + OVERHEAD_BYTES;
     notifyAll();
   }

@@ -14,12 +14,7 @@ final class ResourceMessages {
   ///
   /// @param name the name of the user's message, or [#PING]
   record Call(String resource, String name, byte[] body) {
-    static final RecordCodec<Call> CODEC =
-        RecordCodec.<Call>of("resource call")
-            .text(1, Call::resource)
-            .text(2, Call::name)
-            .bytes(3, Call::body)
-            .build(in -> new Call(in.text(1), in.text(2), in.bytes(3)));
+static final RecordCodec<Call> CODEC = RecordCodec.plain("resource call", Call.class);
   }
 
   /// The reply to a [Call].
@@ -28,13 +23,7 @@ final class ResourceMessages {
   /// @param failure why the handler failed, or an empty string
   /// @param unhandled whether the request failed before it reached user code
   record Answer(boolean away, String failure, byte[] body, boolean unhandled) {
-    static final RecordCodec<Answer> CODEC =
-        RecordCodec.<Answer>of("resource answer")
-            .flag(1, Answer::away)
-            .text(2, Answer::failure)
-            .bytes(3, Answer::body)
-            .flag(4, Answer::unhandled)
-            .build(in -> new Answer(in.flag(1), in.text(2), in.bytes(3), in.flag(4)));
+static final RecordCodec<Answer> CODEC = RecordCodec.plain("resource answer", Answer.class);
 
     static final Answer AWAY = new Answer(true, "", new byte[0], false);
 
