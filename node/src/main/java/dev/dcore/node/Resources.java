@@ -86,14 +86,6 @@ public abstract class Resources {
   /// change.
   public abstract void rebalance() throws KvStoreFailed, InterruptedException;
 
-  /// Returns the moves that [#rebalance] would make.
-  ///
-  /// @hidden
-  @Internal
-  public List<Planner.Move> planned() throws KvStoreFailed, InterruptedException {
-    throw Fakes.notOverridden(this);
-  }
-
   /// Updates the placement rules of a type by applying a function to the current rules.
   ///
   /// @throws IllegalArgumentException if the new rules name an unknown strategy
@@ -140,14 +132,4 @@ public abstract class Resources {
   /// Like [#request(String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> request(
       String resource, String name, Object message, Class<A> responseType, Duration timeout);
-
-  /// Checks that the store is reachable. If it is not, this node's view of the resources may be
-  /// stale.
-  ///
-  /// @throws KvStoreFailed if the store does not respond
-  /// @hidden
-  @Internal
-  public void requireFresh() throws KvStoreFailed, InterruptedException {
-    throw Fakes.notOverridden(this);
-  }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.resources;
 
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.Duty;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// owner    RUNNING ------- sees `prepared` ------- STOPPING, STOPPED, writes the new owner
 /// target   PREPARING, PREPARED, writes `prepared`                               STARTING, RUNNING
 /// ```
-final class Hosting {
+@Internal
+public final class Hosting {
   /// The maximum number of attempts to save a resource's state after losing ownership. A new
   /// attempt begins whenever the resource's revision changes. A successful save also changes the
   /// revision, so without a limit the saves would never end.
@@ -133,13 +135,19 @@ final class Hosting {
     this.effects = effects;
   }
 
-  void describe(String name, Metadata tags, boolean draining) {
+  /// Sets what this member publishes about itself in its [Host] records.
+  public void describe(String name, Metadata tags, boolean draining) {
     this.name = name;
     this.tags = tags;
     this.draining = draining;
   }
 
-  void offer(String type, long capacity) {
+  /// Makes this member accept resources of a type.
+  ///
+  /// @param type the type's name, or an empty string for all types that have no handler
+  ///   (application code that runs the resources)
+  /// @param capacity the maximum total weight of the accepted resources; 0 for no limit
+  public void offer(String type, long capacity) {
     offers.put(type, capacity);
   }
 
@@ -172,7 +180,7 @@ final class Hosting {
   /// Counts the resources that run here and that another member could take over. Resources without
   /// a handler are not counted, because they need no handover. The other members reassign them
   /// after this member has left.
-  int leaving() {
+  public int leaving() {
     int count = 0;
     for (Kept stored : inventory.resources().values()) {
       Resource resource = stored.resource();
@@ -187,18 +195,20 @@ final class Hosting {
     return count;
   }
 
-  /// Stops all resources and saves their states. No resource starts afterwards.
-  void close() {
+  /// Stops all resources and saves their states. No resource starts afterwards. This is complete when [#held] is 0.
+  public void close() {
     closing = true;
     due.addAll(localResources.keySet());
   }
 
   /// Counts the resources that the program has not released yet.
-  int held() {
+  public int held() {
     return localResources.size();
   }
 
-  SortedMap<String, byte[]> unstored() {
+  /// Returns the final states that could not be saved during [#close], by resource name. They are
+  /// lost unless the caller stores them elsewhere.
+  public SortedMap<String, byte[]> unstored() {
     return new TreeMap<>(unstored);
   }
 
@@ -221,7 +231,7 @@ final class Hosting {
   ///
   /// @param failure why it failed, or empty
   /// @param state the state of a stopped resource, or null to keep the stored state
-  void done(String resource, String failure, byte @Nullable [] state) {
+  public void done(String resource, String failure, byte @Nullable [] state) {
     LocalResource local = localResources.get(resource);
     if (local == null) {
       return;
@@ -241,7 +251,7 @@ final class Hosting {
   }
 
   /// Asks to move a resource that runs here to another member.
-  void giveUp(String resource, String reason) {
+  public void giveUp(String resource, String reason) {
     LocalResource local = localResources.get(resource);
     if (local != null) {
       local.giveUpReason = reason.isEmpty() ? null : reason;

@@ -39,39 +39,18 @@ public final class ResourceDuty implements Duty {
     this.placing = new Placing(inventory, strategies, hosting);
   }
 
-  /// Sets what this member publishes about itself in its [Host] records.
-  public void describe(String name, Metadata tags, boolean draining) {
-    hosting.describe(name, tags, draining);
-  }
 
-  /// Makes this member accept resources of a type.
-  ///
-  /// @param type the type's name, or an empty string for all types that have no handler
-  ///   (application code that runs the resources)
-  /// @param capacity the maximum total weight of the accepted resources; 0 for no limit
-  public void offer(String type, long capacity) {
-    hosting.offer(type, capacity);
-  }
 
   /// Sets a custom placement strategy for a type. All hosts of the type should set the same one.
   public void strategy(String type, Strategy strategy) {
     strategies.put(type, strategy);
   }
 
-  /// Reports that a resource's handler has finished the action that it was given.
-  ///
-  /// @param failure the reason why the action failed, or an empty string on success
-  /// @param state the state of a stopped resource, or null to keep the stored state
-  public void done(String resource, String failure, byte @Nullable [] state) {
-    hosting.done(resource, failure, state);
-  }
 
-  /// Asks to move a resource that runs here to another member.
-  public void giveUp(String resource, String reason) {
-    hosting.giveUp(resource, reason);
-  }
 
-  public Inventory inventory() {
+  public Hosting hosting() { return hosting; }
+
+public Inventory inventory() {
     return inventory;
   }
 
@@ -80,27 +59,9 @@ public final class ResourceDuty implements Duty {
     return strategies.getOrDefault(type, inventory.strategy(type));
   }
 
-  /// Counts the resources that run here and that another member could take over.
-  public int leaving() {
-    return hosting.leaving();
-  }
 
-  /// Stops all local resources and saves their states, even if no other member can take them. This
-  /// is complete when [#held] is 0.
-  public void close() {
-    hosting.close();
-  }
 
-  /// Counts the resources that their handlers have not released yet.
-  public int held() {
-    return hosting.held();
-  }
 
-  /// Returns the final states that could not be saved during [#close], by resource name. They are
-  /// lost unless the caller stores them elsewhere.
-  public SortedMap<String, byte[]> unstored() {
-    return hosting.unstored();
-  }
 
   @Override
   public void onKey(KvItem item) {

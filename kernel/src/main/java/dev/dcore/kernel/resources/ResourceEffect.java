@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The actions that a node must carry out for the resources (units of work, such as shards) that
 /// are assigned to it. [ResourceDuty] produces them, at most one at a time for each resource. The
-/// node must call [ResourceDuty#done] when it has finished an action.
+/// node must call [Hosting#done] when it has finished an action.
 ///
 /// [Changed] is only a notification, so neither rule applies to it.
 @Internal

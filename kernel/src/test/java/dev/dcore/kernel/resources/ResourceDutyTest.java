@@ -19,7 +19,7 @@ class ResourceDutyTest {
 
   @Test
   void aResourceThatARestoreGivesBackStartsOnlyAfterItsLaterOwnersLease() {
-    duty.describe("a", Metadata.EMPTY, false);
+    duty.hosting().describe("a", Metadata.EMPTY, false);
     duty.onKey(ownedBy("b~2", 20));
     assertFalse(startsAt(0));
 

@@ -298,8 +298,8 @@ public final class PlacedResources extends Resources {
     }
   }
 
-  @Override
-  public List<Planner.Move> planned() throws KvStoreFailed, InterruptedException {
+  /// Returns the moves that [#rebalance] would make.
+List<Planner.Move> planned() throws KvStoreFailed, InterruptedException {
     return directory.query(
         duty -> {
           Inventory inventory = duty.inventory();
@@ -411,8 +411,8 @@ public final class PlacedResources extends Resources {
     return calls.request(resource, name, message, answer, timeout);
   }
 
-  @Override
-  public void requireFresh() throws KvStoreFailed, InterruptedException {
+  /// Checks that the store is reachable. If it is not, this node's view may be stale.
+void requireFresh() throws KvStoreFailed, InterruptedException {
     // A linearizable read of an arbitrary key proves that the store is reachable.
     KvQuery any = new KvQuery.Get(ResourceKeys.type("any"), 0);
     var _ = directory.await(store.ask(any, ReadLevel.LINEARIZABLE));

@@ -1,5 +1,6 @@
 package dev.dcore.node.resources;
 
+import dev.dcore.node.ResourceRequest;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -339,4 +340,28 @@ public final class ResourceCalls {
       return Answer.failed(Failures.lineOf(e), e instanceof RequestUnhandled);
     }
   }
+
+/// A request whose body is decoded on demand.
+public static final class EncodedRequest extends ResourceRequest {
+  private final String name;
+  private final byte[] body;
+  private final Payloads payloads;
+
+  EncodedRequest(String name, byte[] body, Payloads payloads) {
+    this.name = name;
+    this.body = body;
+    this.payloads = payloads;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public <T> T as(Class<T> type) throws IOException {
+    return payloads.decode(body, type);
+  }
+}
+
 }

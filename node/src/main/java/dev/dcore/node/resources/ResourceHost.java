@@ -88,16 +88,9 @@ public final class ResourceHost {
     offer(type, capacity);
   }
 
-  /// Offers to own resources whose type has no handler. The empty type name stands for all such
-  /// types.
-  public void offerAny() {
-    offer("", 0);
-  }
 
-  /// Defers `offerAny` until the cluster has at least one resource.
-  public void offerAnyWhenUsed() {
-    directory.whenUsed(this::offerAny);
-  }
+/// Offers to own resources whose type has no handler, once the cluster has any resource. The empty type name stands for all such types.
+public void offerAnyWhenUsed() { directory.whenUsed(() -> offer("", 0)); }
 
   private void offer(String type, long capacity) {
     Metadata tags = tags();
@@ -106,8 +99,8 @@ public final class ResourceHost {
             duty -> {
               boolean draining =
                   context.phase() == Phase.DRAINING || context.orderlyStop().hasBegun();
-              duty.describe(context.name(), tags, draining);
-              duty.offer(type, capacity);
+              duty.hosting().describe(context.name(), tags, draining);
+              duty.hosting().offer(type, capacity);
             });
     // Attach the duty to a store session. This returns true only the first time.
     if (directory.control().takePart()) {
@@ -132,7 +125,7 @@ public final class ResourceHost {
 
   /// Publishes this node's changed tags or draining state.
   void describe(Metadata tags, boolean draining) {
-    boolean _ = directory.run(duty -> duty.describe(context.name(), tags, draining));
+    boolean _ = directory.run(duty -> duty.hosting().describe(context.name(), tags, draining));
   }
 
   /// Returns whether the store session in which a resource was acquired is still valid according to
@@ -148,12 +141,12 @@ public final class ResourceHost {
   /// Tells the duty that a resource's handler has returned. `failure` is empty on success. `state`
   /// is the final state of a stopped resource, or null to keep the stored state.
   void done(String name, String failure, byte @Nullable [] state) {
-    boolean _ = directory.run(duty -> duty.done(name, failure, state));
+    boolean _ = directory.run(duty -> duty.hosting().done(name, failure, state));
   }
 
   void giveUp(String name, String reason) {
     boolean _ =
-        directory.run(duty -> duty.giveUp(name, reason.isBlank() ? "no reason was given" : reason));
+        directory.run(duty -> duty.hosting().giveUp(name, reason.isBlank() ? "no reason was given" : reason));
   }
 
   /// Writes a resource's state to the store, provided that this node still owns the resource.
@@ -218,7 +211,7 @@ public final class ResourceHost {
         if (!stopping && !timedOut) {
           awaitTakenOver();
         }
-        stopping = stopping || directory.run(ResourceDuty::close);
+        stopping = stopping || directory.run(duty -> duty.hosting().close());
         awaitReleased();
         saveToLocalDisk();
         done = true;
@@ -238,11 +231,6 @@ public final class ResourceHost {
     }
   }
 
-  /// Returns whether the calling thread is running a resource handler's lifecycle method.
-  /// [#handOver] waits for such threads, so they must not call it.
-  boolean awaitsCaller() {
-    return runs.isHandlerThread();
-  }
 
   /// Waits for other nodes to take over the resources, which keep serving requests in the meantime.
   /// Uses at most half of the remaining shutdown time, so that the other half is left for stopping
@@ -252,7 +240,7 @@ public final class ResourceHost {
     long deadlineNanos = lastProgressNanos + context.orderlyStop().nanosLeft() / 2;
     int fewest = Integer.MAX_VALUE;
     while (true) {
-      int remaining = directory.query(ResourceDuty::leaving);
+      int remaining = directory.query(duty -> duty.hosting().leaving());
       long now = scheduler.nanoTime();
       if (remaining < fewest) {
         fewest = remaining;
@@ -267,7 +255,7 @@ public final class ResourceHost {
 
   private void awaitReleased() throws KvStoreFailed, InterruptedException {
     boolean waited = false;
-    while (directory.query(ResourceDuty::held) > 0) {
+    while (directory.query(duty -> duty.hosting().held()) > 0) {
       waited = true;
       scheduler.sleep(RECHECK_SOON);
     }
@@ -281,7 +269,7 @@ public final class ResourceHost {
   /// If the store refused to save some states, writes them to the local disk instead. This node
   /// still owns those resources, so no other node has stored a newer state.
   private void saveToLocalDisk() throws KvStoreFailed, InterruptedException {
-    for (Map.Entry<String, byte[]> state : directory.query(ResourceDuty::unstored).entrySet()) {
+    for (Map.Entry<String, byte[]> state : directory.query(duty -> duty.hosting().unstored()).entrySet()) {
       Kept stored = directory.get(state.getKey());
       if (stored != null) {
         runs.saveToLocalDisk(state.getKey(), stored, state.getValue());

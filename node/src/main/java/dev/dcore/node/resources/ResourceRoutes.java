@@ -72,8 +72,8 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
 
   /// Checks that the store is reachable, and then returns the node's `Resources` handle. Without
   /// the check, a partitioned node would serve a stale view.
-  private Resources requireFreshResources() throws KvStoreFailed, InterruptedException {
-    Resources resources = feature.resources();
+  private PlacedResources requireFreshResources() throws KvStoreFailed, InterruptedException {
+    PlacedResources resources = feature.resources();
     resources.requireFresh();
     return resources;
   }
@@ -141,7 +141,7 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
 
   private ResourcesApi.Explained explain(ResourcesApi.Named params)
       throws KvStoreFailed, InterruptedException {
-    Resources resources = requireFreshResources();
+    PlacedResources resources = requireFreshResources();
     String name = params.name();
     List<ResourcesApi.Candidate> nodes =
         resources.options(name).stream()
@@ -159,13 +159,13 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
   }
 
   private ResourcesApi.Moves rebalance() throws KvStoreFailed, InterruptedException {
-    Resources resources = feature.resources();
+    PlacedResources resources = feature.resources();
     ResourcesApi.Moves planned = planned(resources);
     resources.rebalance();
     return planned;
   }
 
-  private static ResourcesApi.Moves planned(Resources resources)
+  private static ResourcesApi.Moves planned(PlacedResources resources)
       throws KvStoreFailed, InterruptedException {
     return new ResourcesApi.Moves(
         resources.planned().stream()

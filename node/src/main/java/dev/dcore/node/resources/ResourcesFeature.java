@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The feature that provides a node's [Resources]. It starts nothing until it is first used.
+/// The feature that provides a node's [dev.dcore.node.Resources]. It starts nothing until it is first used.
 public final class ResourcesFeature implements Feature, Served {
-  private record Components(ResourceHost host, ResourceCalls calls, Resources resources) {}
+  private record Components(ResourceHost host, ResourceCalls calls, PlacedResources resources) {}
 
   private final NodeContext context;
   private final StoreFeature store;
@@ -44,11 +44,11 @@ public final class ResourcesFeature implements Feature, Served {
   /// Returns the node's handle for resources, starting the feature if necessary.
   ///
   /// @throws IllegalStateException if the nodes have no shared store to decide ownership
-  public Resources resources() {
+  public PlacedResources resources() {
     return open().resources;
   }
 
-  /// Sends bytes to the owner of a resource, as [Resources#request] does.
+  /// Sends bytes to the owner of a resource, as [PlacedResources#request] does.
   public CompletableFuture<byte[]> request(
       ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
     return open().calls.request(target, name, body, timeout);
@@ -100,7 +100,7 @@ public final class ResourcesFeature implements Feature, Served {
   @Override
   public boolean awaitsCaller() {
     Components current = components;
-    return current != null && current.host.awaitsCaller();
+    return current != null && current.host.runs().isHandlerThread();
   }
 
   /// Transfers this node's resources to other nodes. Only the first call has an effect.

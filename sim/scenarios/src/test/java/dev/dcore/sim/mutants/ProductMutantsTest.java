@@ -37,8 +37,8 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "closes-without-waiting-for-a-resources-state",
               NODE + "resources/ResourceHost.java",
-              "while (directory.query(ResourceDuty::held) > 0) {",
-              "for (int i = 0; i < 100 && directory.query(ResourceDuty::held) > 0; i++) {",
+              "while (directory.query(duty -> duty.hosting().held()) > 0) {",
+              "for (int i = 0; i < 100 && directory.query(duty -> duty.hosting().held()) > 0; i++) {",
               8_701),
           new Mutant(
               "lets-a-reader-go-on-after-its-lease",
