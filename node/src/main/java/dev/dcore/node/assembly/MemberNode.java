@@ -40,7 +40,6 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.Watch;
 import dev.dcore.node.WriteTraces;
-import dev.dcore.node.chaos.BroadcastChaos;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Lifecycle;
 import dev.dcore.node.context.NodeContext;
@@ -82,7 +81,7 @@ public final class MemberNode extends Node {
     loop = setup.loop();
     store = features.store;
     cluster = new ObservedCluster(context, setup.options().cluster(), features.members);
-    chaos = new BroadcastChaos(features.chaos);
+    chaos = features.chaos.chaos();
     writeTraces = new RecordedTraces(features.tracing);
   }
 
