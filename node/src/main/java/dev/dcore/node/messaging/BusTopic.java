@@ -3,15 +3,18 @@ package dev.dcore.node.messaging;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.Backlog;
 import dev.dcore.node.MessageWatch;
+import dev.dcore.node.Published;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Topic;
 import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.context.HandlerRun;
 import dev.dcore.node.context.OrderlyStop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Implements the public handle of a non-durable [Topic] on top of the [MessageBus].
 public final class BusTopic<T> extends Topic<T> {
@@ -65,5 +68,29 @@ public final class BusTopic<T> extends Topic<T> {
   @Override
   public MessageWatch<T> watch(Backlog<T> backlog) {
     return new BufferedMessages<>(bus.watch(name, type, backlog));
+  }
+
+  /// Implements the public [MessageWatch] handle on top of a [TopicBuffer].
+  public static final class BufferedMessages<T> extends MessageWatch<T> {
+    private final TopicBuffer<T> buffer;
+
+    BufferedMessages(TopicBuffer<T> buffer) {
+      this.buffer = buffer;
+    }
+
+    @Override
+    public @Nullable Published<T> poll(Duration timeout) throws InterruptedException {
+      return buffer.poll(timeout);
+    }
+
+    @Override
+    public boolean isClosed() {
+      return buffer.isClosed();
+    }
+
+    @Override
+    public void close() {
+      buffer.close();
+    }
   }
 }

@@ -1,9 +1,11 @@
 package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.delivery.Courier;
+import dev.dcore.kernel.delivery.DeadLetter;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.node.DeadLetters;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.ReliableHandler;
@@ -11,6 +13,7 @@ import dev.dcore.node.Subscription;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -83,6 +86,34 @@ public final class DurableChannel extends ReliableChannel {
       return bus.payloads().decode(found.value(), type);
     } catch (IOException e) {
       throw new IllegalArgumentException("the value of \"" + key + "\" cannot be decoded: " + e, e);
+    }
+  }
+
+  /// Implements the public [DeadLetters] API. A dead letter is a reliable message that this node
+  /// has stopped trying to deliver, but still keeps on disk.
+  public static final class StoredDeadLetters extends DeadLetters {
+    private final MessageBus bus;
+
+    StoredDeadLetters(MessageBus bus) {
+      this.bus = bus;
+    }
+
+    @Override
+    public CompletableFuture<List<DeadLetter>> list(long after, int limit) {
+      return bus.context().ask(new Courier.ListDead(after, limit));
+    }
+
+    @Override
+    public CompletableFuture<Long> retry(long number) {
+      return bus.write(new Courier.Revive(number, true));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> delete(long number) {
+      // With `false`, Revive deletes the message instead of retrying it. It returns 0 if there is
+      // no
+      // such message.
+      return bus.write(new Courier.Revive(number, false)).thenApply(deleted -> deleted > 0);
     }
   }
 }

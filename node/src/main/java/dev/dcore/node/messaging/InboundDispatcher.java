@@ -155,7 +155,7 @@ public final class InboundDispatcher implements Messenger.Application {
       // A request for the next batch of a streamed response blocks until elements are ready. It
       // bypasses the mailbox, so that it does not queue behind other messages.
       case AnswerBatch.Next.NAME ->
-          bus.scheduler().execute(() -> answer(answerTo, sources.next(from, letter.body())));
+          bus.scheduler().execute(() -> bus.answer(answerTo, sources.next(from, letter.body())));
       case AnswerBatch.Begin.NAME -> {
         try {
           AnswerBatch.Begin begin = Payloads.read(AnswerBatch.Begin.CODEC, letter.body());
@@ -163,7 +163,7 @@ public final class InboundDispatcher implements Messenger.Application {
           Letter inner = new Letter(begin.name(), false, begin.message(), timeout);
           receive(from, inner, answerTo, true);
         } catch (IOException | IllegalArgumentException e) {
-          answer(
+          bus.answer(
               answerTo,
               new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
         }
@@ -179,7 +179,7 @@ public final class InboundDispatcher implements Messenger.Application {
   private void receive(Member from, Letter letter, long answerTo, boolean streamed) {
     String name = LargeMessage.name(letter);
     if (!handlers.containsKey(name)) {
-      answer(answerTo, noHandler(name));
+      bus.answer(answerTo, noHandler(name));
       return;
     }
     long arrived = bus.scheduler().nanoTime();
@@ -193,7 +193,7 @@ public final class InboundDispatcher implements Messenger.Application {
     if (unordered.contains(name)) {
       bus.scheduler().execute(task);
     } else if (!mailboxes.add(from.id(), letter.body().length, false, task)) {
-      answer(
+      bus.answer(
           answerTo,
           new Outcome.Rejected(
               ErrorCode.OVERLOADED,
@@ -313,17 +313,13 @@ public final class InboundDispatcher implements Messenger.Application {
     }
   }
 
-  private void answer(long answerTo, Outcome outcome) {
-    bus.answer(answerTo, outcome);
-  }
-
   /// Sends a reply. If the reply opens a stream but the requester is no longer waiting, the stream
   /// is discarded.
   ///
   /// @param streamed whether the outcome opens a streamed response
   private void answer(long answerTo, Outcome outcome, boolean streamed) {
     if (!streamed || !(outcome instanceof Outcome.Ok(byte[] streamHandle))) {
-      answer(answerTo, outcome);
+      bus.answer(answerTo, outcome);
       return;
     }
     boolean _ =

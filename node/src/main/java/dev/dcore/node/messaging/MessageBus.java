@@ -8,20 +8,28 @@ import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.node.Backlog;
+import dev.dcore.node.DeadLetters;
+import dev.dcore.node.GuardedRequests;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.MessageHandler;
 import dev.dcore.node.Messages;
 import dev.dcore.node.NotReady;
 import dev.dcore.node.Received;
+import dev.dcore.node.ReliableChannel;
+import dev.dcore.node.RequestPolicy;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.Topic;
 import dev.dcore.node.base.Failures;
+import dev.dcore.node.base.Names;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
@@ -29,9 +37,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a node's messages, and dispatches incoming ones to their handlers. [Messages] is its
-/// public API, and documents the guarantees. Thread-safe.
-public final class MessageBus {
+/// Sends a node's messages, and dispatches incoming ones to their handlers. [Messages] documents
+/// the guarantees. Thread-safe.
+public final class MessageBus extends Messages {
   /// The reason with which incoming messages are refused while this node is shutting down.
   static final String STOPPING = "the receiver is stopping";
 
@@ -64,15 +72,15 @@ public final class MessageBus {
     sendQueue.end(failure == null ? "the node is stopped" : String.valueOf(failure.getMessage()));
   }
 
-  public NodeContext context() {
+  NodeContext context() {
     return context;
   }
 
-  public Scheduler scheduler() {
+  Scheduler scheduler() {
     return context.scheduler();
   }
 
-  public Payloads payloads() {
+  Payloads payloads() {
     return payloads;
   }
 
@@ -86,19 +94,31 @@ public final class MessageBus {
     sendQueue.onMembersChanged();
   }
 
+  @Override
   public <M> Subscription on(String name, Class<M> type, MessageHandler<? super M> handler) {
     Letter.requireName(name);
     return inbound.on(name, type, Objects.requireNonNull(handler, "the handler must not be null"));
   }
 
+  @Override
   public void onUnordered(String name, MessageHandler<byte[]> handler) {
     inbound.onUnordered(name, handler);
+  }
+
+  @Override
+  public CompletableFuture<Void> send(String member, Object message) {
+    return send(member, Names.ofMessage(message), /* topic= */ false, message);
+  }
+
+  @Override
+  public CompletableFuture<Void> send(String member, String name, Object message) {
+    return send(member, name, /* topic= */ false, message);
   }
 
   /// Sends a one-way message to a member.
   ///
   /// @param topic whether `name` identifies a topic instead of a handler
-  public CompletableFuture<Void> send(String member, String name, boolean topic, Object message) {
+  CompletableFuture<Void> send(String member, String name, boolean topic, Object message) {
     if (member.isEmpty()) {
       return CompletableFuture.failedFuture(
           new MessageFailed(ErrorCode.INVALID_ARGUMENT, "the member's name must not be empty"));
@@ -150,6 +170,7 @@ public final class MessageBus {
     return LargeMessage.letter(name, inbound.sources().offer(receiver.id(), body), timeoutNanos);
   }
 
+  @Override
   public <A> CompletableFuture<A> request(
       String member, String name, Object message, Class<A> answer, Duration timeout) {
     Letter letter;
@@ -191,6 +212,7 @@ public final class MessageBus {
     return new CompletionException(new MessageFailed(code, reason));
   }
 
+  @Override
   public <A> Stream<A> stream(
       String member, String name, Object message, Class<A> answer, Duration timeout) {
     try {
@@ -214,15 +236,49 @@ public final class MessageBus {
     }
   }
 
+  @Override
+  public GuardedRequests guarded(RequestPolicy policy) {
+    return new RetryingRequests(this, policy);
+  }
+
+  @Override
+  public <A> Map<String, CompletableFuture<A>> query(
+      Map<String, String> tags, String name, Object message, Class<A> answer, Duration timeout) {
+    Map<String, CompletableFuture<A>> answers = new TreeMap<>();
+    for (Member member : context.members()) {
+      if (member.alive() && member.metadata().asMap().entrySet().containsAll(tags.entrySet())) {
+        String id = member.id().toString();
+        answers.put(member.name(), request(id, name, message, answer, timeout));
+      }
+    }
+    return answers;
+  }
+
+  @Override
+  public ReliableChannel reliable(String name) {
+    return new DurableChannel(this, name);
+  }
+
+  @Override
+  public DeadLetters deadLetters() {
+    return new DurableChannel.StoredDeadLetters(this);
+  }
+
+  @Override
+  public <T> Topic<T> topic(String name, Class<T> type) {
+    Letter.requireName(name);
+    return new BusTopic<>(this, name, type);
+  }
+
   Channels channels() {
     return channels;
   }
 
-  public CompletableFuture<Integer> publish(String topic, Object message) {
+  CompletableFuture<Integer> publish(String topic, Object message) {
     return post(Messenger.Outgoing.ALL, topic, true, message, members -> members);
   }
 
-  public <T> TopicBuffer<T> watch(String topic, Class<T> type, Backlog<T> backlog) {
+  <T> TopicBuffer<T> watch(String topic, Class<T> type, Backlog<T> backlog) {
     return inbound.watch(topic, backlog, bytes -> payloads.decodePublished(bytes, type));
   }
 
@@ -237,7 +293,7 @@ public final class MessageBus {
 
   /// Submits a call that writes to disk. If the node stops while the call is in flight, it fails as
   /// indeterminate.
-  public <A> CompletableFuture<A> write(Question<A> question) {
+  <A> CompletableFuture<A> write(Question<A> question) {
     return context.ask(question, answer -> answer, MessageBus::toWriteFailure);
   }
 

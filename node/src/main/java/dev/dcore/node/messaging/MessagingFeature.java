@@ -18,18 +18,12 @@ import java.util.concurrent.CompletableFuture;
 /// event loop, because the loop runs the protocols that [#services] returns.
 public final class MessagingFeature implements Feature, Served {
   private final MessageBus bus;
-  private final Messages messages;
 
   public MessagingFeature(NodeContext context, Codec codec) {
     this.bus = new MessageBus(context, new Payloads(codec));
-    this.messages = new BusMessages(bus);
   }
 
   public Messages messages() {
-    return messages;
-  }
-
-  public MessageBus bus() {
     return bus;
   }
 
@@ -44,7 +38,7 @@ public final class MessagingFeature implements Feature, Served {
 
   @Override
   public void serve(Server server) {
-    new MessagingRoutes(bus, messages).serve(server);
+    new MessagingRoutes(bus).serve(server);
   }
 
   /// Returns the kernel protocols for plain and for reliable messages.

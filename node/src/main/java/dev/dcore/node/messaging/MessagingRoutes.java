@@ -46,12 +46,12 @@ final class MessagingRoutes {
   private static final int BACKLOG_MESSAGES = 10_000;
 
   private final MessageBus bus;
-  private final Messages messages;
+
   private final ConfirmedMessages streams;
 
-  MessagingRoutes(MessageBus bus, Messages messages) {
+  MessagingRoutes(MessageBus bus) {
     this.bus = bus;
-    this.messages = messages;
+
     this.streams = new ConfirmedMessages(bus.scheduler());
   }
 
@@ -95,8 +95,7 @@ final class MessagingRoutes {
   private Answers query(AskMany params) {
     Question question = params.question();
     List<Reply> replies = new ArrayList<>();
-    messages
-        .query(
+    bus.query(
             tags(params.tag()),
             name(question),
             question.message(),
@@ -128,7 +127,7 @@ final class MessagingRoutes {
   }
 
   private Sent publish(Publish params) throws RequestRefused {
-    Topic<byte[]> topic = messages.topic(params.topic(), byte[].class);
+    Topic<byte[]> topic = bus.topic(params.topic(), byte[].class);
     String to = params.to();
     if (to == null) {
       return new Sent(await(topic.publish(params.message())));
@@ -146,14 +145,14 @@ final class MessagingRoutes {
   }
 
   private Numbered sendReliably(SendReliably params) throws RequestRefused {
-    ReliableChannel inbox = messages.reliable(Messages.INBOX);
+    ReliableChannel inbox = bus.reliable(Messages.INBOX);
     Duration timeout = params.timeout();
     ReliableChannel limited = timeout == null ? inbox : inbox.within(timeout);
     return new Numbered(await(limited.send(params.to(), Messages.INBOX, params.text())));
   }
 
   private Explained explain(Numbered params) throws RequestRefused {
-    String status = await(messages.reliable(Messages.INBOX).explain(params.number()));
+    String status = await(bus.reliable(Messages.INBOX).explain(params.number()));
     if (status.isEmpty()) {
       throw new RequestRefused(404, "this node has sent no message " + params.number());
     }
@@ -161,7 +160,7 @@ final class MessagingRoutes {
   }
 
   private DeadPage deadLetters(ListDead params) throws RequestRefused {
-    List<DeadLetter> found = await(messages.deadLetters().list(params.after(), params.limit() + 1));
+    List<DeadLetter> found = await(bus.deadLetters().list(params.after(), params.limit() + 1));
     return new DeadPage(
         found.stream().limit(params.limit()).map(MessagingRoutes::dead).toList(),
         found.size() > params.limit());
@@ -179,7 +178,7 @@ final class MessagingRoutes {
   }
 
   private Numbered retry(Numbered params) throws RequestRefused {
-    long newNumber = await(messages.deadLetters().retry(params.number()));
+    long newNumber = await(bus.deadLetters().retry(params.number()));
     if (newNumber == 0) {
       throw noDeadLetter(params);
     }
@@ -187,7 +186,7 @@ final class MessagingRoutes {
   }
 
   private Numbered discard(Numbered params) throws RequestRefused {
-    if (!await(messages.deadLetters().delete(params.number()))) {
+    if (!await(bus.deadLetters().delete(params.number()))) {
       throw noDeadLetter(params);
     }
     return params;

@@ -16,7 +16,7 @@ public final class Parts {
   }
 
   public static MessageBus bus(Node node) {
-    return MemberNode.of(node).features.messaging.bus();
+    return (MessageBus) node.messages();
   }
 
   public static Reports reports(Node node) {
