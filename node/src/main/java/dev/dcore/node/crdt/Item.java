@@ -1,8 +1,6 @@
 package dev.dcore.node.crdt;
 
 import dev.dcore.kernel.crdt.Dot;
-import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Sibling;
@@ -18,7 +16,8 @@ import java.util.List;
 /// @param values the concurrent values, newest first. A last-writer-wins type has only the newest
 /// @param dots the causal context, which lists all writes that this read saw. An update based on
 ///   this read replaces those writes. The list is empty if the key is absent
-/// @param valueDots the dot of each value, or an empty list if the agent did not send them
+/// @param valueDots the dot of each value, or an empty list. An agent sends them only for a custom
+///   CRDT with several values
 public record Item(
     String key, long count, List<byte[]> values, List<Dot> dots, List<Dot> valueDots) {
   private static final Comparator<Sibling> LATEST_FIRST =
@@ -45,17 +44,9 @@ public record Item(
   }
 
   /// Returns the dot of the value at this index. An update needs it to leave a value with unknown
-  /// fields in place. Older agents do not send a dot for each value.
-  Dot dotOf(int index) throws DcoreException {
-    if (dots.size() == 1) {
-      return dots.getFirst();
-    } else if (valueDots.isEmpty()) {
-      throw new DcoreException(
-          ErrorCode.UNSUPPORTED,
-          "the stored state has fields that this program's class lacks, and the agent is too old"
-              + " to preserve them: upgrade the agent");
-    }
-    return valueDots.get(index);
+  /// fields in place.
+  Dot dotOf(int index) {
+    return dots.size() == 1 ? dots.getFirst() : valueDots.get(index);
   }
 
   public boolean exists() {

@@ -116,8 +116,7 @@ public final class Merges {
     }
   }
 
-  private void merge(Target target, LocalWriter localWriter, List<Update> updates)
-      throws DcoreException {
+  private void merge(Target target, LocalWriter localWriter, List<Update> updates) {
     Quorum quorum = updates.getFirst().quorum;
     Item read = replica.read(target.object, target.key, quorum).join();
     List<byte[]> values = read.values();
@@ -147,8 +146,7 @@ public final class Merges {
   /// A value that the updates left untouched (the same array as in `read`) is not written again.
   /// Rewriting it would give it a new write id (*dot*). A concurrent write that replaces the old
   /// dot would then fail to remove the value.
-  private static List<Change> changes(Target target, Item read, List<byte[]> values)
-      throws DcoreException {
+  private static List<Change> changes(Target target, Item read, List<byte[]> values) {
     List<Dot> replaced = new ArrayList<>(read.dots());
     List<byte[]> added = new ArrayList<>();
     for (byte[] value : values) {

@@ -293,7 +293,7 @@ public final class MessageBus extends Messages {
 
   /// Submits a call that writes to disk. If the node stops while the call is in flight, it fails as
   /// indeterminate.
-  <A> CompletableFuture<A> write(Question<A> question) {
+  public <A> CompletableFuture<A> write(Question<A> question) {
     return context.ask(question, answer -> answer, MessageBus::toWriteFailure);
   }
 
