@@ -6,8 +6,6 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.base.Fakes;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -68,25 +66,6 @@ public abstract class Catalogue {
   @Internal
   public Address at(int port) {
     throw Fakes.notOverridden(this);
-  }
-
-  /// Resolves the host name in an address to an IP address. The registry stores IP addresses
-  /// because DNS answers need them, and because each instance has exactly one address.
-  ///
-  /// @throws IllegalArgumentException if the host is unknown or is the wildcard address
-  /// @hidden
-  @Internal
-  public static Address numeric(Address address) {
-    try {
-      InetAddress host = InetAddress.getByName(address.advertised().host());
-      if (host.isAnyLocalAddress()) {
-        throw new IllegalArgumentException(
-            address + " is the wildcard address: give the address that clients connect to");
-      }
-      return new Address(host.getHostAddress(), address.port()).advertised();
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("the host " + address.host() + " is not known", e);
-    }
   }
 
   /// Removes all instances of a service. They stay removed until they are registered again.

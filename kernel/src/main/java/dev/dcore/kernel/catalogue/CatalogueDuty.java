@@ -7,8 +7,6 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.MalformedFrame;
-import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -109,14 +107,15 @@ public final class CatalogueDuty implements Duty {
         instance.registrationRevision = revision;
         // Ignore a registration whose service differs from the one in its key. Permissions are
         // checked only on the key, so the writer may have no right to that other service.
-        Registration stored = read(item, CatalogueKeys.REGISTRATIONS);
+        Registration stored = CatalogueKeys.read(item, CatalogueKeys.REGISTRATIONS);
         instance.registration =
             stored != null && stored.service().equals(parts.getFirst()) ? stored : null;
-        instance.followsAgent = Boolean.TRUE.equals(read(item, CatalogueKeys.AT_AGENT));
+        instance.followsAgent =
+            Boolean.TRUE.equals(CatalogueKeys.read(item, CatalogueKeys.AT_AGENT));
       }
       case CatalogueKeys.HEALTH -> {
         instance.healthRevision = revision;
-        instance.health = read(item, CatalogueKeys.HEALTHS);
+        instance.health = CatalogueKeys.read(item, CatalogueKeys.HEALTHS);
         instance.lease = item.lease();
       }
       default -> {}
@@ -128,15 +127,6 @@ public final class CatalogueDuty implements Duty {
       services.remove(parts.getFirst());
     }
     changed.add(parts.getFirst());
-  }
-
-  /// Decodes the value. Returns null if the key was deleted or its value is malformed.
-  private static <T> @Nullable T read(KvItem item, RecordCodec<T> codec) {
-    try {
-      return item.version() == 0 ? null : codec.decode(item.value());
-    } catch (MalformedFrame _) {
-      return null;
-    }
   }
 
   /// Notifies the listener of changes, relocates instances, and publishes health results.

@@ -3,13 +3,16 @@ package dev.dcore.kernel.catalogue;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The keys of the service catalogue, and the encoding of their values. Field numbers are
 /// append-only.
@@ -121,5 +124,14 @@ public final class CatalogueKeys {
   static List<String> parts(byte[] key) {
     String text = new String(key, StandardCharsets.UTF_8);
     return List.of(text.substring(Math.min(text.length(), ROOT.length())).split("/", -1));
+  }
+
+  /// Decodes a key's value. Returns null if the key was deleted or its value is malformed.
+  public static <T> @Nullable T read(KvItem item, RecordCodec<T> codec) {
+    try {
+      return item.version() == 0 ? null : codec.decode(item.value());
+    } catch (MalformedFrame _) {
+      return null;
+    }
   }
 }

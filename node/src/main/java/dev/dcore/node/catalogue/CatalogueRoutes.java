@@ -108,7 +108,7 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
       throws KvStoreFailed, RequestRefused, InterruptedException {
     Catalogue catalogue = Server.beforeWriting(feature::catalogue);
     String service = Registration.service(request.service());
-    Address id = request.id() == null ? null : Catalogue.numeric(Address.parse(request.id()));
+    Address id = request.id() == null ? null : ServiceRegistry.numeric(Address.parse(request.id()));
     boolean removed = id == null ? catalogue.remove(service) : catalogue.remove(service, id);
     if (!removed) {
       throw id == null

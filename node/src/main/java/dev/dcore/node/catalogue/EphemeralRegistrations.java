@@ -15,7 +15,6 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
 import java.nio.charset.StandardCharsets;
@@ -146,7 +145,8 @@ final class EphemeralRegistrations implements Duty {
       onDeleted(key);
       return;
     }
-    Registration registration = registrationIn(item);
+    Registration registration =
+        item.lease() == 0 ? null : CatalogueKeys.read(item, CatalogueKeys.REGISTRATIONS);
     if (registration != null && registration.agent().equals(client)) {
       registrationsByKey.put(key, new OwnRegistration(registration, item, true));
     } else {
@@ -171,14 +171,6 @@ final class EphemeralRegistrations implements Duty {
                       registrationsByKey.remove(key, deleted);
                     }
                   });
-    }
-  }
-
-  private static @Nullable Registration registrationIn(KvItem item) {
-    try {
-      return item.lease() == 0 ? null : CatalogueKeys.REGISTRATIONS.decode(item.value());
-    } catch (MalformedFrame _) {
-      return null; // The key holds an instance's health.
     }
   }
 

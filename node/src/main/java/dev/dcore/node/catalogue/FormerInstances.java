@@ -9,7 +9,6 @@ import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
-import dev.dcore.kernel.transport.MalformedFrame;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,16 +106,8 @@ final class FormerInstances implements Duty {
   }
 
   private static @Nullable Stored read(KvItem item) {
-    Registration registration = registrationIn(item);
+    Registration registration = CatalogueKeys.read(item, CatalogueKeys.REGISTRATIONS);
     return registration == null ? null : new Stored(item, registration);
-  }
-
-  static @Nullable Registration registrationIn(KvItem item) {
-    try {
-      return item.version() == 0 ? null : CatalogueKeys.REGISTRATIONS.decode(item.value());
-    } catch (MalformedFrame _) {
-      return null;
-    }
   }
 
   @Override

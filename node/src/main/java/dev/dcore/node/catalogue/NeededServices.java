@@ -121,7 +121,9 @@ final class NeededServices implements Duty {
   public void onKey(KvItem item) {
     catalogue.onKey(item);
     Registration registration =
-        CatalogueKeys.isHealth(item.key()) ? null : FormerInstances.registrationIn(item);
+        CatalogueKeys.isHealth(item.key())
+            ? null
+            : CatalogueKeys.read(item, CatalogueKeys.REGISTRATIONS);
     synchronized (this) {
       if (registration != null && registration.agent().equals(member)) {
         own.put(item.key(), registration);

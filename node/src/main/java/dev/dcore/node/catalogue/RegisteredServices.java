@@ -1,5 +1,7 @@
 package dev.dcore.node.catalogue;
 
+import static dev.dcore.node.catalogue.ServiceRegistry.numeric;
+
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;

@@ -19,12 +19,13 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.Catalogue;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.gossip.GossipStore;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,7 @@ public final class ServiceRegistry {
 
   private static String numericOrEmpty(String host) {
     try {
-      return Catalogue.numeric(new Address(host, 1)).host();
+      return numeric(new Address(host, 1)).host();
     } catch (IllegalArgumentException _) {
       return ""; // The error is reported later, when an instance is registered.
     }
@@ -458,5 +459,22 @@ public final class ServiceRegistry {
   void close() {
     closed = true;
     threads.forEach(Thread::interrupt);
+  }
+
+  /// Resolves the host name in an address to an IP address. The registry stores IP addresses
+  /// because DNS answers need them, and because each instance has exactly one address.
+  ///
+  /// @throws IllegalArgumentException if the host is unknown or is the wildcard address
+  static Address numeric(Address address) {
+    try {
+      InetAddress host = InetAddress.getByName(address.advertised().host());
+      if (host.isAnyLocalAddress()) {
+        throw new IllegalArgumentException(
+            address + " is the wildcard address: give the address that clients connect to");
+      }
+      return new Address(host.getHostAddress(), address.port()).advertised();
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException("the host " + address.host() + " is not known", e);
+    }
   }
 }
