@@ -62,7 +62,8 @@ final class Wire {
               .list(3, TAG, each -> List.copyOf(each.byTag().entrySet()))
               .build(v -> new Series(v.record(1, SUMMARY), -v.number(2), map(v.list(3, TAG)))));
 
-  /// Field 2 is the limit on names. Release 0.7 assumes a lower one if the field is missing.
+  /// Field 2 is the limit on names. It is never read here, but some peers assume a lower limit
+  /// without it.
   private static final RecordCodec<Table> REPLY =
       RecordCodec.<Table>of("Reply")
           .list(1, SERIES, table -> List.copyOf(table.series().entrySet()))

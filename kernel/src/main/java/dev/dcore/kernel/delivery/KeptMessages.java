@@ -11,8 +11,8 @@ import java.util.List;
 /// @param timeoutNanos the time after which undelivered messages become dead letters
 /// @param reason why the messages became dead letters, or empty if they have not
 /// @param items one or more messages with consecutive sequence numbers
-/// @param sentNanos the time on the [OutboxClock] from which the timeout counts. Older releases
-///   leave it 0, and the timeout then counts from the sender's last restart
+/// @param sentNanos the time on the [OutboxClock] from which the timeout counts. If a stored batch
+///   lacks it, the timeout counts from the sender's last restart
 record KeptMessages(
     String channel, String to, long timeoutNanos, String reason, List<Item> items, long sentNanos) {
   static final RecordCodec<KeptMessages> CODEC =

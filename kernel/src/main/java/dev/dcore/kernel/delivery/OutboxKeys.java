@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// d number  a dead letter
 /// u number  marks a dead letter that the receiver may have handled
 /// s route   the route's limit: no message with a higher number was sent on it
-/// s         the limit of routes without their own key; files of release 0.2 lack it
+/// s         the limit of routes without their own key; added at load if missing
 /// g route   the route's generation; 0 if missing
 /// x number  the first of the skipped numbers that end with this one
 /// ```

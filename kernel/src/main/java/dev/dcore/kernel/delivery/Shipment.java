@@ -13,7 +13,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// @param failures how many times handlers have failed on message `next`
 /// @param messages the encoded [KeptMessages], or an empty array if the shipment only asks for a
 ///   receipt
-/// @param generation the [Route#generation] of the messages; 0 up to release 0.5
+/// @param generation the [Route#generation] of the messages
 record Shipment(
     String channel,
     String to,

@@ -353,8 +353,8 @@ final class Enrolment {
     }
   }
 
-  /// Returns the mark of a member of the roster. Releases up to 0.6 record none, so the member list
-  /// fills in.
+  /// Returns the mark of a member of the roster. If the roster records none, the member list fills
+  /// in.
   Mark markOf(String name, NodeId id) {
     Mark recorded = roster.markOf(name);
     Member listed = recorded == Mark.NONE ? host.member(id) : null;

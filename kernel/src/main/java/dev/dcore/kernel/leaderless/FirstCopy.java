@@ -378,7 +378,7 @@ final class FirstCopy {
     List<NodeId> live = live(sources);
     Parts parts = live.isEmpty() ? null : activateReplica.get();
     if (parts != null) {
-      parts.pullSoon(live.get(next(live.size())));
+      parts.repair.schedulePull(live.get(next(live.size())));
     } else if (sources.isEmpty() && hasEnoughReplies(others)) {
       complete();
     }

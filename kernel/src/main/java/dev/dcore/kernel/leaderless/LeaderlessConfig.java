@@ -37,7 +37,8 @@ public record LeaderlessConfig(
           Duration.ofMinutes(1),
           Duration.ofHours(1),
           Duration.ofDays(1),
-          0);
+          0,
+          false);
 
   public LeaderlessConfig {
     if (replicasMin < 1 || bytesMax < 1 || !repairPeriod.isPositive()) {
@@ -46,25 +47,6 @@ public record LeaderlessConfig(
     if (skewMax.isNegative() || writerAge.isNegative() || absenceMax.isNegative()) {
       throw new IllegalArgumentException("skewMax, writerAge and absenceMax must not be negative");
     }
-  }
-
-  public LeaderlessConfig(
-      int replicasMin,
-      long bytesMax,
-      Duration repairPeriod,
-      Duration skewMax,
-      Duration writerAge,
-      Duration absenceMax,
-      int voters) {
-    this(
-        replicasMin,
-        bytesMax,
-        repairPeriod,
-        skewMax,
-        writerAge,
-        absenceMax,
-        voters,
-        replicasMin > 1);
   }
 
   /// Returns how many members must be marked as lasting before only they count. If no size is

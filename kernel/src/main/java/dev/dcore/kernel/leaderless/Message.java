@@ -73,7 +73,7 @@ sealed interface Message {
   /// @param counted in the reply to an [Exchange], the members from which the requester must
   ///   compute its quorum size; see [Quorums#countedFor]
   record Rows(List<Row> rows, List<CountedMember> counted) implements Message {
-    /// Returns whether the sender runs release 0.6 or earlier, whose majorities ignore marks.
+    /// Returns whether the sender reports no marks. Its own majorities then ignore them too.
     boolean ignoresMarks() {
       return counted.isEmpty() || counted.getFirst().mark() == 0;
     }
@@ -81,7 +81,7 @@ sealed interface Message {
 
   /// A member that the receiver must include when it computes the size of a quorum.
   ///
-  /// @param mark the [code][Roster#code] of the member's mark, or 0 from release 0.6 and earlier
+  /// @param mark the [code][Roster#code] of the member's mark, or 0 from a peer that ignores marks
   record CountedMember(String name, int mark) {}
 
   /// Asks the receiver to compare some ranges of its data with the sender's digests; answered by

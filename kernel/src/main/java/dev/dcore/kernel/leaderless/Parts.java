@@ -45,7 +45,7 @@ final class Parts {
   private final Peers peers;
   private final Deltas deltas;
   private final LocalWriter localWriter;
-  private final Repair repair;
+  final Repair repair;
   final Digests digests;
   final Enrolment enrolment;
   private final Retirement retirement;
@@ -175,10 +175,6 @@ final class Parts {
     long agoNanos = peers.status(member.name(), member.id()).agreedNanos();
     return (agoNanos >= 0 && agoNanos <= host.nowNanos() - sinceNanos)
         || (member.state().participates() && !peers.isLive(member.id()));
-  }
-
-  void pullSoon(NodeId member) {
-    repair.schedulePull(member);
   }
 
   /// Pulls from each running member in turn, and then waits until the result is saved.

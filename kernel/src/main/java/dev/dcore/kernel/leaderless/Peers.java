@@ -180,8 +180,9 @@ final class Peers {
     return member == null ? id.toString() : member.name();
   }
 
-  /// Returns whether a member of release 0.7 or earlier runs, or may return.
-  boolean listsOlderRelease() {
+  /// Returns whether a member without protocol version 3 runs, or may return. Such a member knows
+  /// no [VoterSets], and counts by the [Census] alone.
+  boolean anyIgnoresVoters() {
     return host.members().stream()
         .anyMatch(member -> !member.protocol().hasVersion3() && !host.isWrittenOff(member.id()));
   }

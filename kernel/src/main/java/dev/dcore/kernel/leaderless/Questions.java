@@ -138,7 +138,7 @@ public final class Questions {
   /// Asks for the latest voters that have all acknowledged updates. After a change of the store's
   /// voters, these are the former ones until the new ones have copied the data. The list is empty
   /// while the first voters copy. It is absent if the replica is dormant or has stopped, or if
-  /// members of release 0.7 keep it from counting voters.
+  /// members without protocol version 3 keep it from counting voters.
   public record AskKeepers() implements Question<Optional<List<VoterList.Voter>>> {}
 
   /// Registers a listener, which is called on the event loop. It receives the reason when the

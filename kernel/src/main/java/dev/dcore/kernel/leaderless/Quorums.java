@@ -146,12 +146,12 @@ final class Quorums {
         marks.put(member.name(), Mark.of(member));
       }
     }
-    // A learner that died before the first update must not block it, unless release 0.7 counts it.
+    // A learner that died before the first update must not block it, unless a peer counts it.
     dead.forEach(
         (name, id) ->
             marks.put(
                 name,
-                voters.isLearner(id) && !peers.listsOlderRelease()
+                voters.isLearner(id) && !peers.anyIgnoresVoters()
                     ? Mark.TEMPORARY
                     : enrolment.markOf(name, id)));
     roster.everyone().forEach((name, id) -> marks.put(name, enrolment.markOf(name, id)));
@@ -209,10 +209,10 @@ final class Quorums {
   private @Nullable String unknown() {
     if (voters.knowsVoters()) {
       // Until the first set is complete, a partition could leave the voters without a quorum.
-      return voters.complete() == null && !peers.listsOlderRelease() ? "the first voters" : null;
+      return voters.complete() == null && !peers.anyIgnoresVoters() ? "the first voters" : null;
     }
     if (config.voters() > 0 && census().hasMemberThatMayVote()) {
-      return peers.listsOlderRelease() ? null : "the store's voters";
+      return peers.anyIgnoresVoters() ? null : "the store's voters";
     }
     if (config.voters() == 0 && (knowsOthers() || !roster.forgotten().isEmpty())) {
       return null;
@@ -475,7 +475,7 @@ final class Quorums {
 
     /// Returns whether a majority of the counting replicas is not enough, for one of two reasons:
     ///
-    /// - A member of release 0.6 or earlier runs. Its majorities may contain no counting replica.
+    /// - A member that ignores marks runs. Its majorities may contain no counting replica.
     /// - The counting respondents are all new and still empty, and others have yet to answer.
     private boolean needsMajorityOfAll() {
       if (census.allCount() || voters.complete() != null) {

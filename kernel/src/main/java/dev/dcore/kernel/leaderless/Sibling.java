@@ -7,10 +7,6 @@ import java.util.List;
 /// One current value of a replicated key. A key has several such values, called siblings, if it was
 /// written concurrently and no later update has replaced them.
 ///
-/// Older releases drop the fields that they do not know when they relay a value. Release 0.3 drops
-/// `ancestors`, `ttlMillis` and `ageMillis`, and release 0.4 drops `ageMillis`. These fields are
-/// then empty or 0.
-///
 /// @param dot the id of the write, which consists of a writer and a sequence number
 /// @param timestamp the time of the write on a [dev.dcore.kernel.crdt.HybridClock]. It is higher
 ///   than the timestamps of all siblings that the writer had seen
@@ -39,11 +35,6 @@ public record Sibling(
   /// A sibling that has just been written.
   public Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis) {
     this(dot, timestamp, value, ancestors, ttlMillis, 0, 0, 0, 0);
-  }
-
-  /// A sibling that does not expire.
-  public Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors) {
-    this(dot, timestamp, value, ancestors, 0);
   }
 
   Sibling withAges(long age, long presumedAge, long born, long witnessedBy) {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /// reached that source before the copy, the copy contains it. Otherwise the source's reply told the
 /// writer of the new set, and the write needed a majority of that set too.
 ///
-/// Release 0.7 counts by the [Census] alone. The first set is therefore added only when no member
-/// of that release is listed, and one that joins later gets no quorum.
+/// A member without protocol version 3 counts by the [Census] alone. The first set is therefore
+/// added only when no such member is listed, and one that joins later gets no quorum.
 final class VoterChange {
   private final Host host;
   private final Member self;
@@ -61,7 +61,7 @@ final class VoterChange {
   }
 
   boolean followsStore() {
-    return !sets.all().isEmpty() || !peers.listsOlderRelease();
+    return !sets.all().isEmpty() || !peers.anyIgnoresVoters();
   }
 
   /// Adds the store's voters as a new set, if they are news and a majority of them is running.
@@ -78,7 +78,7 @@ final class VoterChange {
     boolean isNews =
         (newest != null && newest.store() == list.store())
             ? (list.version() > newest.version() && !next.ids().equals(newest.ids()))
-            : (next.ids().contains(self.id()) && (newest != null || !peers.listsOlderRelease()));
+            : (next.ids().contains(self.id()) && (newest != null || !peers.anyIgnoresVoters()));
     if (isNews && next.hasMajority(quorums.runningIds())) {
       sets.merge(List.of(next));
     }

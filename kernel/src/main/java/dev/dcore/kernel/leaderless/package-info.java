@@ -37,8 +37,7 @@ package dev.dcore.kernel.leaderless;
 // - A majority of all members, whatever their marks. It could consist of disks that are declared to
 //   vanish, on the side of a partition that the other side writes off.
 // - Marks are read from the member list only. The list drops members that are away, and the others
-//   would then count in their place. The roster keeps each mark as a second value, which older
-//   releases ignore.
+//   would then count in their place. The roster keeps each mark as a second value.
 // - `ALL` skips the members that do not count. A read at `ONE` on such a member could miss a write
 //   to all.
 // - Tombstones that expire, as in Cassandra. A member that is away for longer brings deleted data

@@ -9,8 +9,8 @@ import dev.dcore.kernel.transport.RecordCodec;
 ///
 /// @param mayHaveRun false only if the request was rejected without any effect
 /// @param index the request's index in its [RequestBatch], or 0 for a single request
-/// @param takesBatches set in replies to single requests, because release 0.7 sends no
-///   [RequestBatch] until it has seen this flag
+/// @param takesBatches set in replies to single requests, because some peers send no [RequestBatch]
+///   until they have seen this flag
 record Reply(
     boolean ok, byte[] body, Refusal refusal, boolean mayHaveRun, int index, boolean takesBatches) {
   static final Outcome TOO_LARGE =

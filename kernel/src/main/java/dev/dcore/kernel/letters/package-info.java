@@ -10,5 +10,4 @@ import org.jspecify.annotations.NullMarked;
 //
 // Concurrent requests to a member travel as one call, and their answers return as they become
 // ready. One reply for the whole batch would make a fast handler wait for a slow one, and one-way
-// messages alone would not notice a broken stream. A member offers batches in its replies, so a
-// cluster with older members needs no common version.
+// messages alone would not notice a broken stream.

@@ -73,7 +73,7 @@ class HeldDotsTest {
   private static Row row(Stream<Dot> dots) {
     List<Sibling> siblings =
         dots.sorted(Comparator.naturalOrder())
-            .map(dot -> new Sibling(dot, 0, new byte[0], List.of()))
+            .map(dot -> new Sibling(dot, 0, new byte[0], List.of(), 0))
             .toList();
     return new Row(LeaderlessSamples.KEY, siblings, VersionVector.EMPTY);
   }

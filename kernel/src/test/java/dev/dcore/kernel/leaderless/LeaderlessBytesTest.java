@@ -38,7 +38,7 @@ class LeaderlessBytesTest {
   @Test
   void theAncestorsOfASiblingArePinned() throws Exception {
     List<Dot> ancestors = List.of(new Dot(new Writer(-3, 1_800_000_000_000L, 4), 2));
-    Sibling sibling = new Sibling(LeaderlessSamples.DOT, 9, Bytes.utf8("v"), ancestors);
+    Sibling sibling = new Sibling(LeaderlessSamples.DOT, 9, Bytes.utf8("v"), ancestors, 0);
     Golden.check("crdt-ancestors", Formats.SIBLING.encode(sibling));
     assertEquals(ancestors, Formats.SIBLING.decode(Golden.read("crdt-ancestors")).ancestors());
   }
@@ -95,7 +95,7 @@ class LeaderlessBytesTest {
   void theStoredBytesArePinned() throws Exception {
     var header = new Formats.Header(Formats.VERSION, SEEN, -3, 2, VersionVector.EMPTY, 4);
     List<Sibling> shares =
-        List.of(new Sibling(LeaderlessSamples.DOT, 9, Shares.share(-8), List.of()));
+        List.of(new Sibling(LeaderlessSamples.DOT, 9, Shares.share(-8), List.of(), 0));
     Golden.check(
         "crdt-stored-1",
         Bytes.joined(

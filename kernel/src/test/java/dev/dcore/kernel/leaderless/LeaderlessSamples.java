@@ -18,7 +18,7 @@ public final class LeaderlessSamples {
   static final VersionVector SEEN = VersionVector.EMPTY.with(DOT).retire(-3, 1);
   static final Key KEY = Key.of(new ObjectId("carts", Kind.MAP)).row(Bytes.utf8("ann"));
   static final Row ROW =
-      new Row(KEY, List.of(new Sibling(DOT, 9, Bytes.utf8("v"), List.of())), SEEN);
+      new Row(KEY, List.of(new Sibling(DOT, 9, Bytes.utf8("v"), List.of(), 0)), SEEN);
 
   private LeaderlessSamples() {}
 

@@ -410,8 +410,8 @@ final class Mirror {
     }
   }
 
-  /// Decodes a row, or returns null if the bytes are not a [Row]. Agents of release 0.3 let
-  /// programs write arbitrary bytes to this map.
+  /// Decodes a row, or returns null if the bytes are not a [Row]. The map may hold arbitrary bytes
+  /// that a program stored before its name was reserved.
   private static @Nullable VersionedRow decode(Sibling winner, List<Dot> seen) {
     try {
       return new VersionedRow(

@@ -14,8 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One member's values for the options that should be the same on all members. Only another
-/// coordinator prevents a member from joining, and only from release 0.8 on. Null values are not
-/// compared.
+/// coordinator prevents a member from joining. Null values are not compared.
 ///
 /// @param coordinator null if the member has no coordinator; such a member is compatible with any
 ///   cluster

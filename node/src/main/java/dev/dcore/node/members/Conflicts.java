@@ -107,7 +107,7 @@ final class Conflicts {
     }
   }
 
-  /// Formats which members have which value, such as `0.3 at n1; 0.4 at n2, n3`.
+  /// Formats which members have which value, such as `raft at n1; gossip at n2, n3`.
   ///
   /// @param names a map from each value to the names of the members that have it
   static String formatByValue(Map<String, List<String>> names) {

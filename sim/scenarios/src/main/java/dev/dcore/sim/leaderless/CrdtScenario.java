@@ -71,16 +71,19 @@ public final class CrdtScenario {
   private LeaderlessConfig config() {
     Choices choices = simulation.choices("world").of("replicas");
     boolean withTemporaries = choices.choice("adds-light-members").chance(0.2);
+    // "expects-none" means that a replica expects no peers: with a minimum replica count of 1,
+    // quorum sizes depend only on the replicas that have registered.
+    int replicasMin =
+        choices.choice("expects-none").chance(0.3) && !withTemporaries ? 1 : settings.nodes;
     return new LeaderlessConfig(
-        // "expects-none" means that a replica expects no peers: with a minimum replica count of 1,
-        // quorum sizes depend only on the replicas that have registered.
-        choices.choice("expects-none").chance(0.3) && !withTemporaries ? 1 : settings.nodes,
+        replicasMin,
         LeaderlessConfig.DEFAULT.bytesMax(),
         Duration.ofMillis(choices.choice("repairs-often").chance(0.3) ? 300 : 1_000),
         Duration.ofSeconds(1),
         Duration.ofMillis(choices.choice("writer-age").between(0, 4_000)),
         choices.choice("forgets-soon").chance(0.5) ? Duration.ofSeconds(2) : Duration.ofDays(1),
-        withTemporaries ? settings.nodes : 0);
+        withTemporaries ? settings.nodes : 0,
+        replicasMin > 1);
   }
 
   private FaultPlan plan() {

@@ -47,7 +47,8 @@ final class Trio {
           Duration.ofMinutes(1),
           Duration.ofSeconds(2),
           Duration.ofMinutes(1),
-          0);
+          0,
+          false);
 
   final LeaderlessConfig config;
   final SimulatedCluster cluster;
