@@ -48,13 +48,9 @@ public final class ExplainCommand extends AskingCommand {
   public Integer call() throws CommandFailed, InterruptedException {
     if (message != null) {
       var numbered = new MessagingApi.Numbered(message);
-      return AgentCalls.ask(
-          agents.any(),
-          agent ->
-              output.line(
-                  Caller.of(agent).call(MessagingApi.EXPLAIN, numbered),
-                  reply -> "message " + reply.number() + ": " + reply.where()),
-          AgentCalls::refused);
+      return output.line(
+          AgentCalls.callVerbatim(agents.any(), MessagingApi.EXPLAIN, numbered),
+          reply -> "message " + reply.number() + ": " + reply.where());
     }
     String member = node;
     if (member == null || member.isEmpty()) {

@@ -2,7 +2,6 @@ package dev.dcore.cli.members;
 
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.node.Reachability;
 import dev.dcore.node.members.NetworkApi;
@@ -55,20 +54,8 @@ public final class ReachabilityCommand extends AskingCommand {
     for (PathInfo path : paths) {
       cells.put(path.from() + " " + path.to(), cell(path));
     }
-    List<List<String>> rows = new ArrayList<>();
-    List<String> head = new ArrayList<>();
-    head.add("");
-    head.addAll(names);
-    rows.add(head);
-    for (String from : names) {
-      List<String> row = new ArrayList<>();
-      row.add(from);
-      for (String to : names) {
-        row.add(from.equals(to) ? "." : cells.getOrDefault(from + " " + to, "?"));
-      }
-      rows.add(row);
-    }
-    return Output.table(rows);
+    return TopologyCommand.matrix(
+        names, (from, to) -> from.equals(to) ? "." : cells.getOrDefault(from + " " + to, "?"));
   }
 
   private static String cell(PathInfo path) {

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -62,7 +64,9 @@ public final class TopologyCommand extends AskingCommand {
     }
     return zones(zones)
         + "\nround trips between zones, estimated from coordinates (median of all pairs)\n"
-        + matrix(List.copyOf(zones.keySet()), roundTrips)
+        + matrix(
+            List.copyOf(zones.keySet()),
+            (from, to) -> roundTrips.getOrDefault(from + "\n" + to, "-"))
         + TopologyMap.draw(points);
   }
 
@@ -83,17 +87,13 @@ public final class TopologyCommand extends AskingCommand {
     return names.size() <= NAMES_MAX ? first : first + ", …";
   }
 
-  private static String matrix(List<String> zones, Map<String, String> roundTrips) {
+  /// Formats a table with a row and a column for each name.
+  static String matrix(List<String> names, BinaryOperator<String> cell) {
     List<List<String>> rows = new ArrayList<>();
-    List<String> head = new ArrayList<>();
-    head.add("");
-    head.addAll(zones);
-    rows.add(head);
-    for (String from : zones) {
-      List<String> row = new ArrayList<>();
-      row.add(from);
-      zones.forEach(to -> row.add(roundTrips.getOrDefault(from + "\n" + to, "-")));
-      rows.add(row);
+    rows.add(Stream.concat(Stream.of(""), names.stream()).toList());
+    for (String from : names) {
+      rows.add(
+          Stream.concat(Stream.of(from), names.stream().map(to -> cell.apply(from, to))).toList());
     }
     return Output.table(rows);
   }

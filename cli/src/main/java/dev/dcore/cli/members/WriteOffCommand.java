@@ -3,7 +3,6 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.OfMember;
 import picocli.CommandLine.Command;
@@ -25,12 +24,8 @@ public final class WriteOffCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentCalls.ask(
-        agents.any(node),
-        agent ->
-            output.line(
-                Caller.of(agent).call(MembersApi.WRITE_OFF, new OfMember(node)),
-                done -> done.writtenOff() + " is written off"),
-        AgentCalls::refused);
+    return output.line(
+        AgentCalls.callVerbatim(agents.any(node), MembersApi.WRITE_OFF, new OfMember(node)),
+        done -> done.writtenOff() + " is written off");
   }
 }

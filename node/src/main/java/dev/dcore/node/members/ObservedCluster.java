@@ -3,6 +3,7 @@ package dev.dcore.node.members;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.node.Cluster;
+import dev.dcore.node.ClusterEvent;
 import dev.dcore.node.ClusterEvents;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Overview;
@@ -10,12 +11,14 @@ import dev.dcore.node.Reachability;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Watch;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster as this node's membership protocol observes it.
 public final class ObservedCluster extends Cluster {
@@ -111,6 +114,54 @@ public final class ObservedCluster extends Cluster {
         }
         changes.poll(Duration.ofNanos(remaining));
       }
+    }
+  }
+
+  /// Delivers the events that applications broadcast. They arrive on the same watch as membership
+  /// changes, which this class skips.
+  public static final class UserEvents extends ClusterEvents {
+    private final Watch<MemberChange> changes;
+    private final Scheduler scheduler;
+
+    /// Whether events may have been missed, because the watch fell behind and had to resynchronize.
+    private volatile boolean lost;
+
+    UserEvents(Watch<MemberChange> changes, Scheduler scheduler) {
+      this.scheduler = scheduler;
+      this.changes = changes;
+    }
+
+    @Override
+    public @Nullable ClusterEvent poll(Duration timeout) throws InterruptedException {
+      long deadline = scheduler.nanoTime() + timeout.toNanos();
+      while (true) {
+        switch (changes.poll(Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime())))) {
+          case null -> {
+            return null;
+          }
+          // A `Told` change carries an application's event.
+          case MemberChange.Told(var _, ClusterEvent event) -> {
+            return event;
+          }
+          case MemberChange.Resync _ -> lost = true;
+          case MemberChange.Changed _, MemberChange.JoinRefused _ -> {}
+        }
+      }
+    }
+
+    @Override
+    public boolean lost() {
+      return lost;
+    }
+
+    @Override
+    public boolean isClosed() {
+      return changes.isClosed();
+    }
+
+    @Override
+    public void close() {
+      changes.close();
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.topology.Coordinate;
 import dev.dcore.kernel.cluster.topology.PeerReport;
+import dev.dcore.kernel.cluster.topology.Zone;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -13,6 +14,8 @@ import dev.dcore.node.Overview;
 import dev.dcore.node.Reachability;
 import dev.dcore.node.RoundTrip;
 import dev.dcore.node.Topology;
+import dev.dcore.node.Topology.Place;
+import dev.dcore.node.Topology.ZonePair;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.NodeContext;
@@ -58,12 +61,53 @@ public final class Surveyor {
     return survey(List.of(), new PeerReport.Query(List.of(UNUSED_ID), false))
         .thenApply(
             replies ->
-                Zones.topology(
+                byZone(
                     context.name(),
                     replies.stream()
                         .filter(reply -> reply.member().state().participates())
-                        .map(reply -> Zones.place(reply.member(), coordinate(reply)))
+                        .map(
+                            reply ->
+                                new Place(
+                                    reply.member(), Zone.of(reply.member()), coordinate(reply)))
                         .toList()));
+  }
+
+  /// Groups members by zone, and estimates the round-trip times between zones from the members'
+  /// network coordinates.
+  private static Topology byZone(String observer, List<Place> knownPlaces) {
+    TreeMap<String, List<Place>> zones = new TreeMap<>();
+    knownPlaces.forEach(
+        place -> zones.computeIfAbsent(place.zone(), _ -> new ArrayList<>()).add(place));
+    List<Place> places = new ArrayList<>();
+    zones.values().forEach(places::addAll);
+    List<ZonePair> pairs = new ArrayList<>();
+    for (var from : zones.entrySet()) {
+      for (var to : zones.tailMap(from.getKey(), true).entrySet()) {
+        boolean sameZone = from.getKey().equals(to.getKey());
+        double[] millis = roundTrips(from.getValue(), to.getValue(), sameZone);
+        if (millis.length > 0) {
+          double median = millis[millis.length / 2];
+          pairs.add(new ZonePair(from.getKey(), to.getKey(), median, millis.length));
+        }
+      }
+    }
+    return new Topology(observer, places, pairs);
+  }
+
+  /// Returns the estimated round-trip time in milliseconds for each pair of a member in `from` and
+  /// a member in `to`, in ascending order.
+  private static double[] roundTrips(List<Place> from, List<Place> to, boolean sameZone) {
+    List<Double> millis = new ArrayList<>();
+    for (int i = 0; i < from.size(); i++) {
+      for (int j = sameZone ? i + 1 : 0; j < to.size(); j++) {
+        Coordinate one = from.get(i).coordinate();
+        Coordinate other = to.get(j).coordinate();
+        if (one != null && other != null) {
+          millis.add(one.roundTripMillis(other));
+        }
+      }
+    }
+    return millis.stream().mapToDouble(Double::doubleValue).sorted().toArray();
   }
 
   public CompletableFuture<Reachability> reachability() {
