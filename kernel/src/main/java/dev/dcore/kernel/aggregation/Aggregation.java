@@ -92,11 +92,10 @@ public final class Aggregation implements Service {
   /// Asks for the table of the whole cluster, with times relative to the moment of the answer.
   public record Read() implements Question<Table> {}
 
-  /// Waits until this member has loaded the cluster's values, and answers with the maximum number
-  /// of names that the cluster can hold. A member that has just joined queries each branch once
-  /// before it answers, so that a later [Read] includes the names that other members have
-  /// published.
-  public record Load() implements Question<Integer> {}
+  /// Waits until this member has loaded the cluster's values, and then answers true. A member that
+  /// has just joined queries each branch once before it answers, so that a later [Read] includes
+  /// the names that other members have published.
+  public record Load() implements Question<Boolean> {}
 
   private record Sample(Summary values, long nanos) {}
 
@@ -115,7 +114,7 @@ public final class Aggregation implements Service {
   /// The latest unanswered request of each caller.
   private final Map<NodeId, Request> requests = new TreeMap<>();
 
-  private final List<Consumer<Integer>> pendingLoads = new ArrayList<>();
+  private final List<Consumer<Boolean>> pendingLoads = new ArrayList<>();
   private boolean loaded;
 
   /// The first name, in sorted order, that was dropped in the last round because there were too
@@ -161,11 +160,11 @@ public final class Aggregation implements Service {
     done.accept(droppedFrom == null || publish.name.compareTo(droppedFrom) < 0);
   }
 
-  private void onLoad(Consumer<Integer> answer) {
+  private void onLoad(Consumer<Boolean> answer) {
     // There is nothing to load if no other member is alive. The first member in the list is this
     // node.
     if (loaded || host.members().stream().skip(1).noneMatch(it -> it.state().participates())) {
-      answer.accept(Table.NAMES_MAX);
+      answer.accept(true);
       return;
     }
     pendingLoads.add(answer);
@@ -247,7 +246,7 @@ public final class Aggregation implements Service {
   private void answerRequests() {
     if (!pendingLoads.isEmpty() && branches.values().stream().allMatch(Branch::wasTried)) {
       loaded = true;
-      pendingLoads.forEach(each -> each.accept(Table.NAMES_MAX));
+      pendingLoads.forEach(each -> each.accept(true));
       pendingLoads.clear();
     }
     for (var each = requests.values().iterator(); each.hasNext(); ) {

@@ -125,9 +125,8 @@ public final class LocalAggregates extends MemberAggregates {
   Subscription publish(String name, Supplier<Summary> source, @Nullable Duration ttl, Pass caller) {
     var _ = Results.requireName(name);
     Set<String> names = new TreeSet<>();
-    int namesMax;
     try {
-      namesMax = context.ask(new Aggregation.Load()).join();
+      var _ = context.ask(new Aggregation.Load()).join();
       names.addAll(context.ask(new Aggregation.Read()).join().series().keySet());
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException stopped ? stopped : e;
@@ -137,7 +136,7 @@ public final class LocalAggregates extends MemberAggregates {
       context.orderlyStop().requireRunning();
       names.addAll(publications.keySet());
       if (!names.contains(name)) {
-        checkNameLimits(names, namesMax, caller);
+        checkNameLimits(names, caller);
       }
       Publication replaced = publications.put(name, publication);
       if (replaced != null) {
@@ -148,8 +147,8 @@ public final class LocalAggregates extends MemberAggregates {
     return publication;
   }
 
-  private static void checkNameLimits(Set<String> names, int namesMax, Pass caller) {
-    if (names.size() >= namesMax) {
+  private static void checkNameLimits(Set<String> names, Pass caller) {
+    if (names.size() >= Table.NAMES_MAX) {
       throw new TooManyNames("the cluster", names.size());
     }
     Rights rights = caller.rights();
