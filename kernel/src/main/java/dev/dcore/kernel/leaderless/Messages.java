@@ -73,8 +73,8 @@ final class Messages {
           .plain(14, "Relative", Message.Relative.class, DELTA)
           .build();
 
-  /// Field 3 is no longer used. Field 5 is never read here, but some peers fall back to a weaker
-  /// protocol without it.
+  /// Field 3 is no longer used. Field 5 is never read here, but some peers send no abridged vectors
+  /// without it.
   static final RecordCodec<Envelope> ENVELOPE =
       RecordCodec.<Envelope>of("envelope")
           .record(1, VECTOR, Envelope::seen)
