@@ -298,27 +298,17 @@ public final class PlacedResources extends Resources {
     }
   }
 
-  /// Returns the moves that [#rebalance] would make.
+/// Returns the moves that [#rebalance] would make.
 List<Planner.Move> planned() throws KvStoreFailed, InterruptedException {
-    return directory.query(
-        duty -> {
-          Inventory inventory = duty.inventory();
-          List<Planner.Move> moves = new ArrayList<>();
-          for (String type : inventory.types()) {
-            for (Planner.Move move :
-                Planner.plan(
-                    inventory.hosts(type), inventory.ofType(type), duty.strategyOf(type), true)) {
-              moves.add(
-                  new Planner.Move(
-                      move.resource(),
-                      Host.nameOf(move.from()),
-                      Host.nameOf(move.to()),
-                      move.reason()));
-            }
-          }
-          return moves;
-        });
-  }
+return directory.query(duty -> {
+Inventory inventory = duty.inventory();
+List<Planner.Move> moves = new ArrayList<>();
+for (String type : inventory.types()) {
+moves.addAll(Planner.plan(inventory.hosts(type), inventory.ofType(type), duty.strategyOf(type), true));
+}
+return moves;
+});
+}
 
   @Override
   public ResourceType configure(String type, UnaryOperator<ResourceType> change)

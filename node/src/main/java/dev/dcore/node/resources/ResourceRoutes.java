@@ -1,5 +1,6 @@
 package dev.dcore.node.resources;
 
+import dev.dcore.kernel.resources.Host;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.Kind;
@@ -173,8 +174,7 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
                 move ->
                     new ResourcesApi.PlannedMove(
                         move.resource(),
-                        Json.orNull(move.from()),
-                        Json.orNull(move.to()),
+                        Json.orNull(Host.nameOf(move.from())), Json.orNull(Host.nameOf(move.to())),
                         move.reason()))
             .toList());
   }
