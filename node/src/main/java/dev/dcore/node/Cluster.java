@@ -1,10 +1,8 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.node.base.Fakes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,17 +30,6 @@ public abstract class Cluster {
   /// Finds a member by name in this node's current view, whatever its state.
   public Optional<Member> member(String name) {
     return members().stream().filter(member -> member.name().equals(name)).findFirst();
-  }
-
-  /// Returns which members can reach each other directly. The call queries every member, and waits
-  /// up to two seconds for members that do not respond.
-  ///
-  /// @return a future that fails with `IllegalStateException` if the node is stopped or has too
-  ///   many queries in flight
-  /// @hidden
-  @Internal
-  public CompletableFuture<Reachability> reachability() {
-    throw Fakes.notOverridden(this);
   }
 
   /// Collects the load, resources and state of all members. The result also lists the members that

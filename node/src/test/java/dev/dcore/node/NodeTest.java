@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,9 +19,15 @@ import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.testing.ClosedPort;
 import dev.dcore.node.assembly.Parts;
+import dev.dcore.node.members.MembersApi.Verdict;
+import dev.dcore.node.members.NetworkApi.Place;
+import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.members.NetworkApi.RoundTripInfo;
+import dev.dcore.node.members.NetworkApi.TopologyInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -157,11 +164,11 @@ class NodeTest {
   @Test
   void aNodeExplainsThatItHasNoEvidenceAboutItself() throws Exception {
     try (Node node = builder("n1").start()) {
-      Explanation explanation =
+      Verdict explanation =
           Parts.members(node).explain("n1").get(PATIENCE_SECONDS, TimeUnit.SECONDS).orElseThrow();
-      assertEquals(MemberState.ALIVE, explanation.state());
-      assertTrue(explanation.own().isEmpty());
-      assertFalse(explanation.note().isEmpty());
+      assertEquals("alive", explanation.state());
+      assertTrue(explanation.steps().isEmpty());
+      assertNotNull(explanation.note());
     }
   }
 
@@ -172,7 +179,7 @@ class NodeTest {
       assertTrue(first.cluster().awaitMembers(2, PATIENCE));
       assertTrue(second.cluster().awaitMembers(2, PATIENCE));
 
-      Topology topology =
+      TopologyInfo topology =
           Awaited.value(
               () ->
                   Parts.members(first)
@@ -180,27 +187,33 @@ class NodeTest {
                       .topology()
                       .get(PATIENCE_SECONDS, TimeUnit.SECONDS),
               it -> !it.roundTrips().isEmpty());
-      assertEquals(List.of("", "a"), topology.places().stream().map(Topology.Place::zone).toList());
+      assertEquals(Arrays.asList(null, "a"), topology.members().stream().map(Place::zone).toList());
       assertEquals(1, topology.roundTrips().size());
 
       // After a late reply to a ping, a path counts as broken until the next ping.
-      Reachability reachability =
+      ReachabilityInfo reachability =
           Awaited.value(
-              () -> second.cluster().reachability().get(PATIENCE_SECONDS, TimeUnit.SECONDS),
+              () ->
+                  Parts.members(second)
+                      .surveyor()
+                      .reachability()
+                      .get(PATIENCE_SECONDS, TimeUnit.SECONDS),
               it -> it.paths().size() == 2 && it.broken().isEmpty());
-      assertEquals(Map.of(), reachability.silent());
+      assertEquals(List.of(), reachability.silent());
       assertEquals(2, reachability.paths().size());
       assertEquals(List.of(), reachability.broken());
 
-      RoundTrip roundTrip =
+      RoundTripInfo roundTrip =
           Awaited.value(
               () ->
                   Parts.members(first)
                       .surveyor()
                       .roundTrip("n2", "n1")
                       .get(PATIENCE_SECONDS, TimeUnit.SECONDS),
-              it -> it.estimated() != null);
-      assertTrue(roundTrip.estimated() != null && roundTrip.estimated() > 0, roundTrip::toString);
+              it -> it.estimatedMillis() != null);
+      assertTrue(
+          roundTrip.estimatedMillis() != null && roundTrip.estimatedMillis() > 0,
+          roundTrip::toString);
     }
   }
 

@@ -23,9 +23,6 @@ import dev.dcore.node.members.MembersApi.Tags;
 import dev.dcore.node.members.MembersApi.Verdict;
 import dev.dcore.node.members.MembersApi.ViewInfo;
 import dev.dcore.node.members.MembersApi.WrittenOff;
-import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
-import dev.dcore.node.members.NetworkApi.RoundTripInfo;
-import dev.dcore.node.members.NetworkApi.TopologyInfo;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,11 +53,10 @@ public final class MemberRoutes {
     server.serve(MembersApi.SEND_EVENT, request -> sendEvent(request));
     Surveyor surveyor = members.surveyor();
     server.serve(MembersApi.OVERVIEW, _ -> await(surveyor.overview()));
-    server.serve(NetworkApi.TOPOLOGY, _ -> TopologyInfo.of(await(surveyor.topology())));
-    server.serve(NetworkApi.REACHABILITY, _ -> ReachabilityInfo.of(await(surveyor.reachability())));
+    server.serve(NetworkApi.TOPOLOGY, _ -> await(surveyor.topology()));
+    server.serve(NetworkApi.REACHABILITY, _ -> await(surveyor.reachability()));
     server.serve(
-        NetworkApi.ROUND_TRIP,
-        request -> RoundTripInfo.of(await(surveyor.roundTrip(request.from(), request.to()))));
+        NetworkApi.ROUND_TRIP, request -> await(surveyor.roundTrip(request.from(), request.to())));
   }
 
   private ViewInfo stableView() throws RequestRefused {
@@ -73,7 +69,7 @@ public final class MemberRoutes {
   }
 
   private Verdict explain(String member) throws RequestRefused {
-    return Verdict.of(await(members.explain(member)).orElseThrow(() -> unknown(member)));
+    return await(members.explain(member)).orElseThrow(() -> unknown(member));
   }
 
   private ForcedToLeave forceLeave(String member) throws RequestRefused {

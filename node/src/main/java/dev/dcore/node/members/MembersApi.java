@@ -12,7 +12,6 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.ClusterEvent;
-import dev.dcore.node.Explanation;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Overview;
 import dev.dcore.node.admin.AgentFacts;
@@ -390,22 +389,7 @@ public final class MembersApi {
       @Field("The other members that reported a failed probe.") List<String> confirmedBy,
       @Field("What the accuser saw; null if the accuser is the observer or does not respond.")
           @Nullable List<Explanation.Step> accuserSteps,
-      @Nullable String note) {
-    public static Verdict of(Explanation explanation) {
-      return new Verdict(
-          explanation.member(),
-          explanation.id(),
-          explanation.state().label(),
-          explanation.incarnation(),
-          explanation.observer(),
-          explanation.observedAt(),
-          explanation.own(),
-          Json.orNull(explanation.accuser()),
-          explanation.confirmedBy(),
-          explanation.accuserSteps(),
-          Json.orNull(explanation.note()));
-    }
-  }
+      @Nullable String note) {}
 
   public record ForcedToLeave(
       MemberInfo member, @Field("The member's previous state.") String before) {}

@@ -15,7 +15,6 @@ import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.EventRefused;
-import dev.dcore.node.Explanation;
 import dev.dcore.node.Messages;
 import dev.dcore.node.NodeHealth;
 import dev.dcore.node.TooManyRequests;
@@ -181,8 +180,8 @@ public final class MembersFeature implements Feature, Served {
     return CompletableFuture.failedFuture(new DcoreException(code, reason));
   }
 
-  public CompletableFuture<Optional<Explanation>> explain(String member) {
-    return context.scheduler().supply(() -> Explainer.explain(context, member));
+  public CompletableFuture<Optional<MembersApi.Verdict>> explain(String member) {
+    return context.scheduler().supply(() -> Explanation.of(context, member));
   }
 
   public CompletableFuture<NodeHealth> health() {

@@ -5,9 +5,7 @@ import static dev.dcore.node.members.MembersApi.millis;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.topology.Coordinate;
 import dev.dcore.kernel.cluster.topology.PeerReport;
-import dev.dcore.node.Reachability;
-import dev.dcore.node.RoundTrip;
-import dev.dcore.node.Topology;
+import dev.dcore.kernel.cluster.topology.Zone;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.base.Field;
 import dev.dcore.node.endpoints.Endpoint;
@@ -40,22 +38,11 @@ public final class NetworkApi {
 
   private NetworkApi() {}
 
-  private static double rounded(double value) {
+  static double rounded(double value) {
     return Math.round(value * 1e3) / 1e3;
   }
 
-  private static @Nullable Double roundedOrNull(@Nullable Double value) {
-    return value == null ? null : rounded(value);
-  }
-
-  public record TopologyInfo(String observer, List<Place> members, List<ZonePair> roundTrips) {
-    static TopologyInfo of(Topology topology) {
-      return new TopologyInfo(
-          topology.observer(),
-          topology.places().stream().map(Place::of).toList(),
-          topology.roundTrips().stream().map(ZonePair::of).toList());
-    }
-  }
+  public record TopologyInfo(String observer, List<Place> members, List<ZonePair> roundTrips) {}
 
   /// A member's zone and network coordinate.
   public record Place(
@@ -63,12 +50,11 @@ public final class NetworkApi {
       @Nullable String zone,
       String state,
       @Field("The member's network coordinate, in milliseconds.") @Nullable Position coordinate) {
-    static Place of(Topology.Place place) {
-      Coordinate coordinate = place.coordinate();
+    static Place of(Member member, @Nullable Coordinate coordinate) {
       return new Place(
-          place.member().name(),
-          Json.orNull(place.zone()),
-          place.member().state().label(),
+          member.name(),
+          Json.orNull(Zone.of(member)),
+          member.state().label(),
           coordinate == null ? null : Position.of(coordinate));
     }
   }
@@ -91,30 +77,14 @@ public final class NetworkApi {
       @Field("A zone; null for members without a zone.") @Nullable String from,
       @Nullable String to,
       @Field("The median round-trip time over all pairs of members.") double millis,
-      int pairs) {
-    static ZonePair of(Topology.ZonePair pair) {
-      return new ZonePair(
-          Json.orNull(pair.from()), Json.orNull(pair.to()), rounded(pair.millis()), pair.pairs());
-    }
-  }
+      int pairs) {}
 
   public record ReachabilityInfo(
       String observer,
       List<String> members,
       List<PathInfo> paths,
       @Field("The paths that lose datagrams.") List<Reachability.Broken> broken,
-      @Field("The members that did not respond.") List<Silent> silent) {
-    static ReachabilityInfo of(Reachability reachability) {
-      return new ReachabilityInfo(
-          reachability.observer(),
-          reachability.members().stream().map(Member::name).toList(),
-          reachability.paths().stream().map(PathInfo::of).toList(),
-          reachability.broken(),
-          reachability.silent().entrySet().stream()
-              .map(each -> new Silent(each.getKey(), each.getValue()))
-              .toList());
-    }
-  }
+      @Field("The members that did not respond.") List<Silent> silent) {}
 
   /// What the member `from` has observed about its connection to the member `to`.
   public record PathInfo(
@@ -127,11 +97,10 @@ public final class NetworkApi {
           @Nullable Double heardAgoMillis,
       @Nullable Double answeredAgoMillis,
       @Nullable Double missedAgoMillis) {
-    static PathInfo of(Reachability.Path path) {
-      PeerReport.Row row = path.row();
+    static PathInfo of(String from, String to, PeerReport.Row row) {
       return new PathInfo(
-          path.from(),
-          path.to(),
+          from,
+          to,
           row.state().label(),
           row.reached() ? "answered" : row.missed() ? "missed" : "untried",
           millis(row.roundTripNanos()),
@@ -156,15 +125,5 @@ public final class NetworkApi {
       @Field("The relative error of the estimate.") @Nullable Double error,
       @Field("The round-trip time measured by the last direct ping.")
           @Nullable Double measuredMillis,
-      @Field("Why a value is missing.") @Nullable String note) {
-    static RoundTripInfo of(RoundTrip trip) {
-      return new RoundTripInfo(
-          trip.from(),
-          trip.to(),
-          roundedOrNull(trip.estimated()),
-          roundedOrNull(trip.error()),
-          roundedOrNull(trip.measured()),
-          Json.orNull(trip.note().strip()));
-    }
-  }
+      @Field("Why a value is missing.") @Nullable String note) {}
 }

@@ -7,7 +7,6 @@ import dev.dcore.node.ClusterEvent;
 import dev.dcore.node.ClusterEvents;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Overview;
-import dev.dcore.node.Reachability;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Watch;
 import dev.dcore.node.context.NodeContext;
@@ -40,11 +39,6 @@ public final class ObservedCluster extends Cluster {
   @Override
   public List<Member> members() {
     return context.members();
-  }
-
-  @Override
-  public CompletableFuture<Reachability> reachability() {
-    return feature.surveyor().reachability();
   }
 
   @Override

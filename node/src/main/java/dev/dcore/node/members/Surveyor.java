@@ -1,5 +1,7 @@
 package dev.dcore.node.members;
 
+import static dev.dcore.node.members.NetworkApi.rounded;
+
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.topology.Coordinate;
@@ -11,15 +13,16 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Overview;
-import dev.dcore.node.Reachability;
-import dev.dcore.node.RoundTrip;
-import dev.dcore.node.Topology;
-import dev.dcore.node.Topology.Place;
-import dev.dcore.node.Topology.ZonePair;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.json.JsonRecords;
+import dev.dcore.node.members.NetworkApi.Place;
+import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.members.NetworkApi.RoundTripInfo;
+import dev.dcore.node.members.NetworkApi.TopologyInfo;
+import dev.dcore.node.members.NetworkApi.ZonePair;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,51 +60,47 @@ public final class Surveyor {
     this.messages = messages;
   }
 
-  public CompletableFuture<Topology> topology() {
+  public CompletableFuture<TopologyInfo> topology() {
     return survey(List.of(), new PeerReport.Query(List.of(UNUSED_ID), false))
-        .thenApply(
-            replies ->
-                byZone(
-                    context.name(),
-                    replies.stream()
-                        .filter(reply -> reply.member().state().participates())
-                        .map(
-                            reply ->
-                                new Place(
-                                    reply.member(), Zone.of(reply.member()), coordinate(reply)))
-                        .toList()));
+        .thenApply(this::topology);
   }
 
   /// Groups members by zone, and estimates the round-trip times between zones from the members'
   /// network coordinates.
-  private static Topology byZone(String observer, List<Place> knownPlaces) {
-    TreeMap<String, List<Place>> zones = new TreeMap<>();
-    knownPlaces.forEach(
-        place -> zones.computeIfAbsent(place.zone(), _ -> new ArrayList<>()).add(place));
+  private TopologyInfo topology(List<Delivery.Surveyed.Reply> replies) {
+    TreeMap<String, List<Delivery.Surveyed.Reply>> zones = new TreeMap<>();
+    for (Delivery.Surveyed.Reply reply : replies) {
+      if (reply.member().state().participates()) {
+        zones.computeIfAbsent(Zone.of(reply.member()), _ -> new ArrayList<>()).add(reply);
+      }
+    }
     List<Place> places = new ArrayList<>();
-    zones.values().forEach(places::addAll);
     List<ZonePair> pairs = new ArrayList<>();
     for (var from : zones.entrySet()) {
+      from.getValue().forEach(reply -> places.add(Place.of(reply.member(), coordinate(reply))));
       for (var to : zones.tailMap(from.getKey(), true).entrySet()) {
         boolean sameZone = from.getKey().equals(to.getKey());
         double[] millis = roundTrips(from.getValue(), to.getValue(), sameZone);
         if (millis.length > 0) {
-          double median = millis[millis.length / 2];
-          pairs.add(new ZonePair(from.getKey(), to.getKey(), median, millis.length));
+          double median = rounded(millis[millis.length / 2]);
+          pairs.add(
+              new ZonePair(
+                  Json.orNull(from.getKey()), Json.orNull(to.getKey()), median, millis.length));
         }
       }
     }
-    return new Topology(observer, places, pairs);
+    return new TopologyInfo(context.name(), places, pairs);
   }
 
   /// Returns the estimated round-trip time in milliseconds for each pair of a member in `from` and
   /// a member in `to`, in ascending order.
-  private static double[] roundTrips(List<Place> from, List<Place> to, boolean sameZone) {
+  private static double[] roundTrips(
+      List<Delivery.Surveyed.Reply> from, List<Delivery.Surveyed.Reply> to, boolean sameZone) {
     List<Double> millis = new ArrayList<>();
     for (int i = 0; i < from.size(); i++) {
       for (int j = sameZone ? i + 1 : 0; j < to.size(); j++) {
-        Coordinate one = from.get(i).coordinate();
-        Coordinate other = to.get(j).coordinate();
+        Coordinate one = coordinate(from.get(i));
+        Coordinate other = coordinate(to.get(j));
         if (one != null && other != null) {
           millis.add(one.roundTripMillis(other));
         }
@@ -110,14 +109,14 @@ public final class Surveyor {
     return millis.stream().mapToDouble(Double::doubleValue).sorted().toArray();
   }
 
-  public CompletableFuture<Reachability> reachability() {
+  public CompletableFuture<ReachabilityInfo> reachability() {
     return members()
         .thenCompose(
             members -> {
-              boolean missedOnly = members.size() > BrokenPaths.ALL_PATHS_MEMBERS_MAX;
+              boolean missedOnly = members.size() > Reachability.ALL_PATHS_MEMBERS_MAX;
               return survey(List.of(), new PeerReport.Query(List.of(), missedOnly));
             })
-        .thenApply(replies -> BrokenPaths.reachability(context.name(), replies));
+        .thenApply(replies -> Reachability.of(context.name(), replies));
   }
 
   /// Requests a report from all members in parallel, so that a frozen or slow member does not hold
@@ -190,7 +189,7 @@ public final class Surveyor {
   /// Returns the estimated and measured round-trip times between two members.
   ///
   /// @return a future that fails with `NoSuchElementException` if either member is unknown
-  public CompletableFuture<RoundTrip> roundTrip(String from, String to) {
+  public CompletableFuture<RoundTripInfo> roundTrip(String from, String to) {
     return members()
         .thenCompose(
             members -> {
@@ -202,7 +201,7 @@ public final class Surveyor {
             });
   }
 
-  private static RoundTrip roundTrip(
+  private static RoundTripInfo roundTrip(
       Member from, Member to, List<Delivery.Surveyed.Reply> replies) {
     Map<NodeId, Delivery.Surveyed.Reply> byId = new LinkedHashMap<>();
     replies.forEach(reply -> byId.put(reply.member().id(), reply));
@@ -213,18 +212,18 @@ public final class Surveyor {
     Double estimated =
         fromCoordinate == null || toCoordinate == null
             ? null
-            : fromCoordinate.roundTripMillis(toCoordinate);
+            : rounded(fromCoordinate.roundTripMillis(toCoordinate));
     Double error =
         fromCoordinate == null || toCoordinate == null
             ? null
-            : (fromCoordinate.error() + toCoordinate.error()) / 2;
-    return new RoundTrip(
+            : rounded((fromCoordinate.error() + toCoordinate.error()) / 2);
+    return new RoundTripInfo(
         from.name(),
         to.name(),
         from.id().equals(to.id()) ? Double.valueOf(0) : estimated,
         error,
         measured(first, to.id()),
-        note(first) + note(second));
+        Json.orNull((note(first) + note(second)).strip()));
   }
 
   private CompletableFuture<List<Delivery.Surveyed.Reply>> survey(
@@ -267,7 +266,7 @@ public final class Surveyor {
     if (report != null) {
       for (PeerReport.Row row : report.rows()) {
         if (row.member().equals(target) && row.roundTripNanos() >= 0) {
-          return row.roundTripNanos() / NANOS_PER_MILLI;
+          return rounded(row.roundTripNanos() / NANOS_PER_MILLI);
         }
       }
     }

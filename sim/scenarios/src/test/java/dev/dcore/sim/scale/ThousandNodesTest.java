@@ -7,6 +7,8 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
+import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.monitoring.Health;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.scale.Census.Cost;
@@ -114,7 +116,13 @@ class ThousandNodesTest {
     private void survey() throws Exception {
       var view = others.getLast().cluster();
       assertEquals(cluster.nodes.size(), Dcore.await(view.overview()).members().size());
-      assertEquals(Map.of(), Dcore.await(view.reachability()).silent());
+      MembersFeature members =
+          MemberNode.of(others.getLast()).features().stream()
+              .filter(MembersFeature.class::isInstance)
+              .map(MembersFeature.class::cast)
+              .findFirst()
+              .orElseThrow();
+      assertEquals(List.of(), Dcore.await(members.surveyor().reachability()).silent());
     }
 
     private void crashAndRecover() throws Exception {

@@ -3,9 +3,9 @@ package dev.dcore.node.members;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.node.Reachability;
-import dev.dcore.node.Reachability.Broken;
-import dev.dcore.node.Reachability.Path;
+import dev.dcore.node.members.NetworkApi.PathInfo;
+import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.members.NetworkApi.Silent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Works out between which members, and in which direction, datagrams are being lost. It combines
 /// the members' reports on their most recent pings. A *path* is one direction between two members.
-final class BrokenPaths {
+public final class Reachability {
   /// Maximum cluster size at which all paths are reported. Larger clusters report only failing
   /// paths, because the number of paths grows quadratically.
   static final int ALL_PATHS_MEMBERS_MAX = 64;
@@ -24,28 +24,36 @@ final class BrokenPaths {
   /// covers the time between sending a ping and its timeout.
   private static final long SLACK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private BrokenPaths() {}
+  /// A path on which datagrams from `from` do not reach `to`.
+  ///
+  /// @param bothWays whether the reverse direction fails too
+  /// @param certain whether the reports of both members confirm the failure. If false, either `to`
+  ///   sent no report, or the failure may be in the reverse direction
+  public record Broken(String from, String to, boolean bothWays, boolean certain) {}
 
-  static Reachability reachability(String observer, List<Delivery.Surveyed.Reply> replies) {
+  private Reachability() {}
+
+  static ReachabilityInfo of(String observer, List<Delivery.Surveyed.Reply> replies) {
     Map<String, Map<String, PeerReport.Row>> rows = new LinkedHashMap<>();
-    List<Member> members = new ArrayList<>();
-    Map<String, String> unresponsive = new LinkedHashMap<>();
+    List<String> members = new ArrayList<>();
+    Map<String, Silent> silent = new LinkedHashMap<>();
     for (Delivery.Surveyed.Reply reply : replies) {
       Member member = reply.member();
       if (!member.state().participates()) {
         continue;
       }
-      members.add(member);
+      members.add(member.name());
       PeerReport report = reply.report();
       if (report == null) {
-        unresponsive.put(member.name(), reply.error());
+        silent.put(member.name(), new Silent(member.name(), reply.error()));
       } else {
         rows.put(member.name(), byName(report, replies));
       }
     }
-    List<Path> paths = new ArrayList<>();
-    rows.forEach((from, row) -> row.forEach((to, each) -> paths.add(new Path(from, to, each))));
-    return new Reachability(observer, members, paths, broken(rows), unresponsive);
+    List<PathInfo> paths = new ArrayList<>();
+    rows.forEach((from, row) -> row.forEach((to, each) -> paths.add(PathInfo.of(from, to, each))));
+    return new ReachabilityInfo(
+        observer, members, paths, broken(rows), List.copyOf(silent.values()));
   }
 
   private static Map<String, PeerReport.Row> byName(

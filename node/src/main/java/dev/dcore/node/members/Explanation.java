@@ -4,23 +4,30 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.swim.Evidence;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.node.Explanation;
-import dev.dcore.node.Explanation.Step;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.endpoints.Json;
+import dev.dcore.node.members.MembersApi.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Builds an [Explanation] of why a member is in its current state, from the evidence that the
-/// failure detector has recorded.
-final class Explainer {
-  private Explainer() {}
+/// Explains why a member is in its current state, from the evidence that the failure detector has
+/// recorded.
+public final class Explanation {
+  /// One piece of evidence.
+  ///
+  /// @param kind an [Evidence.Kind#label]
+  /// @param via the other node involved, or empty
+  public record Step(Instant at, String kind, String via, String detail) {}
+
+  private Explanation() {}
 
   /// Explains a member's state. This blocks while it also fetches the evidence of the *accuser*,
   /// which is the node that reported a failed probe of the member.
   ///
   /// @return empty if this node does not know the member
-  static Optional<Explanation> explain(NodeContext context, String member) {
+  static Optional<Verdict> of(NodeContext context, String member) {
     Delivery answer = context.command(ticket -> new Command.Explain(ticket, member)).join();
     Delivery.Explained explained = (Delivery.Explained) answer;
     Instant now = context.scheduler().now();
@@ -33,30 +40,41 @@ final class Explainer {
           .findFirst();
     }
     Evidence accuser = explained.accuser();
+    List<Step> own = steps(now, local);
+    List<Step> accuserSteps = accuser == null ? List.of() : steps(now, accuser);
+    List<String> confirmedBy =
+        Stream.concat(own.stream(), accuserSteps.stream())
+            .filter(step -> step.kind().equals(Evidence.Kind.CONFIRMED.label()))
+            .map(Step::via)
+            .filter(via -> !via.isEmpty())
+            .distinct()
+            .toList();
     return Optional.of(
-        new Explanation(
+        new Verdict(
             local.name(),
             local.target().toString(),
-            local.state(),
+            local.state().label(),
             local.incarnation(),
             context.name(),
             now,
-            steps(now, local),
-            local.accuserName(),
-            accuser == null ? null : steps(now, accuser),
-            explained.note()));
+            own,
+            Json.orNull(local.accuserName()),
+            confirmedBy,
+            accuser == null ? null : accuserSteps,
+            Json.orNull(explained.note())));
   }
 
-  private static Explanation ofSelf(Member self, Instant now) {
-    return new Explanation(
+  private static Verdict ofSelf(Member self, Instant now) {
+    return new Verdict(
         self.name(),
         self.id().toString(),
-        self.state(),
+        self.state().label(),
         self.incarnation(),
         self.name(),
         now,
         List.of(),
-        "",
+        null,
+        List.of(),
         null,
         "a node has no evidence about itself; ask another node");
   }

@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.node.Reachability;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class BrokenPathsTest {
+class ReachabilityTest {
   private static final long NEVER = -1;
 
   @Test
@@ -50,7 +49,7 @@ class BrokenPathsTest {
 
   private static Reachability.@Nullable Broken broken(
       PeerReport.Row forth, PeerReport.@Nullable Row back) {
-    return BrokenPaths.broken("a", "b", forth, back);
+    return Reachability.broken("a", "b", forth, back);
   }
 
   /// Ages in seconds.
