@@ -19,7 +19,9 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -256,5 +258,18 @@ public final class Server {
     return text.length() <= QUOTED_CHARS_MAX
         ? text
         : text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS_MAX / 2)) + "…";
+  }
+
+  /// Parses the `KEY=VALUE` pairs of a repeated parameter.
+  public static Map<String, String> tags(String parameter, List<String> pairs) {
+    Map<String, String> tags = new LinkedHashMap<>();
+    for (String pair : pairs) {
+      int equals = pair.indexOf('=');
+      if (equals < 1) {
+        throw new IllegalArgumentException(parameter + " must be KEY=VALUE, not \"" + pair + "\"");
+      }
+      tags.put(pair.substring(0, equals), pair.substring(equals + 1));
+    }
+    return tags;
   }
 }

@@ -24,7 +24,6 @@ import dev.dcore.node.members.MembersApi.Verdict;
 import dev.dcore.node.members.MembersApi.ViewInfo;
 import dev.dcore.node.members.MembersApi.WrittenOff;
 import java.net.UnknownHostException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -117,14 +116,7 @@ public final class MemberRoutes {
   }
 
   private Tags changeTags(ChangeTags request) throws RequestRefused {
-    Map<String, String> set = new LinkedHashMap<>();
-    for (String pair : request.set()) {
-      int equals = pair.indexOf('=');
-      if (equals < 1) {
-        throw new RequestRefused(400, "the parameter set must be KEY=VALUE, not \"" + pair + "\"");
-      }
-      set.put(pair.substring(0, equals), pair.substring(equals + 1));
-    }
+    Map<String, String> set = Server.tags("the parameter set", request.set());
     try {
       return new Tags(context.name(), members.changeTags(set, request.delete()));
     } catch (IllegalStateException e) {

@@ -34,8 +34,6 @@ import dev.dcore.node.messaging.MessagingApi.Subscribe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -96,25 +94,13 @@ final class MessagingRoutes {
     Question question = params.question();
     List<Reply> replies = new ArrayList<>();
     bus.query(
-            tags(params.tag()),
+            Server.tags("tag", params.tag()),
             name(question),
             question.message(),
             byte[].class,
             question.timeout())
         .forEach((member, answer) -> replies.add(reply(member, answer)));
     return new Answers(replies);
-  }
-
-  private static Map<String, String> tags(List<String> pairs) {
-    Map<String, String> tags = new TreeMap<>();
-    for (String pair : pairs) {
-      int equals = pair.indexOf('=');
-      if (equals < 1) {
-        throw new IllegalArgumentException("tag must be KEY=VALUE, not \"" + pair + "\"");
-      }
-      tags.put(pair.substring(0, equals), pair.substring(equals + 1));
-    }
-    return tags;
   }
 
   private static Reply reply(String member, CompletableFuture<byte[]> answer) {

@@ -84,8 +84,8 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
         params.type(),
         params.weight(),
         orEmpty(params.spread()),
-        tags("needs", params.needs()),
-        tags("tags", params.tags()),
+        Metadata.of(Server.tags("needs", params.needs())),
+        Metadata.of(Server.tags("tags", params.tags())),
         "",
         orEmpty(params.from()),
         orEmpty(params.to()));
@@ -95,17 +95,6 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
     return text == null ? "" : text;
   }
 
-  private static Metadata tags(String parameter, List<String> pairs) {
-    Map<String, String> tags = new LinkedHashMap<>();
-    for (String pair : pairs) {
-      int end = pair.indexOf('=');
-      if (end < 0) {
-        throw new IllegalArgumentException(parameter + " must be KEY=VALUE, not \"" + pair + "\"");
-      }
-      tags.put(pair.substring(0, end), pair.substring(end + 1));
-    }
-    return Metadata.of(tags);
-  }
 
   private static ResourceInfo info(ResourceView view) {
     ResourceSpec spec = view.spec();
