@@ -211,7 +211,7 @@ public final class Aggregation implements Service {
       return;
     }
     long requestNanos = host.nowNanos();
-    byte[] body = Wire.request(roundsLeft);
+    byte[] body = AggregationMessages.request(roundsLeft);
     NodeId contact = branch.beginRequest();
     host.call(
         contact,
@@ -223,7 +223,7 @@ public final class Aggregation implements Service {
 
   private void onRequest(NodeId caller, byte[] body, Consumer<Outcome> answer) {
     try {
-      stayAwake(Math.clamp(Wire.rounds(body), 0, AWAKE_ROUNDS));
+      stayAwake(Math.clamp(AggregationMessages.rounds(body), 0, AWAKE_ROUNDS));
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
       return;
@@ -254,7 +254,7 @@ public final class Aggregation implements Service {
       if (branches.tailMap(request.level, false).values().stream().allMatch(Branch::wasTried)) {
         each.remove();
         Table table = subtreeTotal(request.level).shifted(-host.nowNanos());
-        request.answer.accept(new Outcome.Ok(Wire.reply(table)));
+        request.answer.accept(new Outcome.Ok(AggregationMessages.reply(table)));
       }
     }
   }
@@ -265,7 +265,7 @@ public final class Aggregation implements Service {
   private void onReply(Branch branch, NodeId contact, long requestNanos, Outcome reply) {
     try {
       if (reply instanceof Outcome.Ok(byte[] body)) {
-        branch.onAnswered(contact, Wire.read(body), requestNanos);
+        branch.onAnswered(contact, AggregationMessages.read(body), requestNanos);
       } else {
         branch.onFailed();
       }

@@ -273,7 +273,7 @@ public final class Courier implements Service {
     List<Item> items;
     try {
       shipment = Shipment.CODEC.decode(body);
-      items = KeptMessages.CODEC.decode(shipment.messages()).items();
+      items = StoredBatch.CODEC.decode(shipment.messages()).items();
     } catch (MalformedFrame e) {
       answer.accept(
           new Outcome.Rejected(

@@ -37,9 +37,9 @@ final class DeadMessages {
     this.keys = keys;
   }
 
-  void load(Function<KeptMessages, Route> routes) {
+  void load(Function<StoredBatch, Route> routes) {
     for (Entry entry : keys.list(DEAD, 0, Integer.MAX_VALUE)) {
-      KeptMessages letter = KeptMessages.read(entry.value());
+      StoredBatch letter = StoredBatch.read(entry.value());
       add(routes.apply(letter), letter);
     }
     for (Entry entry : keys.list(UNSURE, 0, Integer.MAX_VALUE)) {
@@ -50,7 +50,7 @@ final class DeadMessages {
     }
   }
 
-  private void add(Route route, KeptMessages letter) {
+  private void add(Route route, StoredBatch letter) {
     Dead dead = new Dead(route, letter.bytes(), letter.reason());
     bytes += dead.bytes;
     route.deadBytes += dead.bytes;
@@ -62,7 +62,7 @@ final class DeadMessages {
   /// @param letter a batch of exactly one message
   /// @param unsure whether the receiver may have handled the message
   /// @param edits the list to which this method adds the edits that persist the dead letter
-  void add(Route route, KeptMessages letter, boolean unsure, List<Edit> edits) {
+  void add(Route route, StoredBatch letter, boolean unsure, List<Edit> edits) {
     long number = letter.items().getFirst().number();
     add(route, letter);
     edits.add(OutboxKeys.put(DEAD, number, letter));
@@ -109,7 +109,7 @@ final class DeadMessages {
   private void blameOlderCopy(Route route, long number) {
     byte[] saved = keys.get(DEAD, number);
     if (saved != null && remove(number) != null) {
-      KeptMessages letter = KeptMessages.read(saved);
+      StoredBatch letter = StoredBatch.read(saved);
       List<Edit> edits = new ArrayList<>();
       add(route, letter.with(letter.items(), OLDER_COPY), false, edits);
       keys.write(edits, _ -> {});
@@ -130,7 +130,7 @@ final class DeadMessages {
   List<DeadLetter> list(long after, int limit) {
     List<DeadLetter> letters = new ArrayList<>();
     for (Entry entry : keys.list(DEAD, after + 1, limit)) {
-      KeptMessages letter = KeptMessages.read(entry.value());
+      StoredBatch letter = StoredBatch.read(entry.value());
       Item item = letter.items().getFirst();
       Dead dead = byNumber.get(item.number());
       letters.add(

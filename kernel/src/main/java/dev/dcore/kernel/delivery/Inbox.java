@@ -54,7 +54,7 @@ final class Inbox {
     final byte[] key;
     final String channel;
     // The sequence number of the latest shipment, used to reject stale ones.
-    long turn;
+    long sequence;
     // The number of the last message that was handled and saved.
     long handled;
     // The highest generation that was handled and saved, and that of the latest arrival.
@@ -145,12 +145,12 @@ final class Inbox {
     }
     RouteId name = new RouteId(from.id(), shipment.channel(), shipment.to());
     RouteState route = routes.computeIfAbsent(name, this::loadRoute);
-    if (shipment.turn() <= route.turn) {
+    if (shipment.sequence() <= route.sequence) {
       answer.accept(
           new Outcome.Rejected(ErrorCode.CONFLICT, "the sender has sent a later request"));
       return;
     }
-    route.turn = shipment.turn();
+    route.sequence = shipment.sequence();
     route.reply = answer;
     if (route.ticket != 0) {
       timers.set(route.ticket, RECEIPT_NANOS);

@@ -133,7 +133,7 @@ final class Outbox {
     keys.load(boot);
     clock.load();
     for (Entry entry : keys.list(WAITING, 0, Integer.MAX_VALUE)) {
-      KeptMessages messages = KeptMessages.read(entry.value());
+      StoredBatch messages = StoredBatch.read(entry.value());
       Batch batch = add(OutboxKeys.number(entry), messages, clock.resume(messages));
       batch.route.sent = Math.min(batch.last, batch.route.highest);
     }
@@ -189,8 +189,8 @@ final class Outbox {
       answer.accept(new Courier.Sent(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
       return;
     }
-    KeptMessages messages =
-        new KeptMessages(
+    StoredBatch messages =
+        new StoredBatch(
             send.channel(), send.to(), send.timeoutNanos(), "", items, clock.nowNanos());
     boolean countPerRoute = dead.bytes() < DEAD_BYTES_FACTOR * bytesMax;
     long used = bytes + (countPerRoute ? route(messages).deadBytes : dead.bytes());
@@ -208,7 +208,7 @@ final class Outbox {
   }
 
   private void save(
-      KeptMessages messages, long number, List<Edit> extraEdits, Consumer<Courier.Sent> saved) {
+      StoredBatch messages, long number, List<Edit> extraEdits, Consumer<Courier.Sent> saved) {
     bytes += messages.bytes();
     keys.save(
         messages,
@@ -221,7 +221,7 @@ final class Outbox {
         });
   }
 
-  private void onSaved(List<KeptMessages> batches) {
+  private void onSaved(List<StoredBatch> batches) {
     batches.forEach(each -> add(each.items().getFirst().number(), each, host.nowNanos()));
     batches.forEach(each -> giveUpReused(route(each)));
     batches.forEach(each -> advance(route(each)));
@@ -307,11 +307,11 @@ final class Outbox {
       keys.write(edits, failure -> answer.accept(failure.isEmpty() ? number : 0));
       return;
     }
-    KeptMessages message = KeptMessages.read(saved);
+    StoredBatch message = StoredBatch.read(saved);
     // Pause the route, so that later messages cannot overtake this one.
     route.pendingWrites++;
     save(
-        new KeptMessages(
+        new StoredBatch(
             message.channel(),
             message.to(),
             RETRY_TIMEOUT_NANOS,
@@ -543,7 +543,7 @@ final class Outbox {
   private void giveUp(Batch batch, long through, String reason, boolean unsure) {
     Route route = batch.route;
     byte[] saved = Invariant.present(keys.get(WAITING, batch.key), "a pending batch is missing");
-    KeptMessages messages = KeptMessages.read(saved);
+    StoredBatch messages = StoredBatch.read(saved);
     List<Edit> edits = new ArrayList<>();
     route.generation |= 1;
     edits.add(OutboxKeys.putGeneration(route));
@@ -575,7 +575,7 @@ final class Outbox {
 
   // ------------------------------------------------------------------------------ pending batches
 
-  private Batch add(long key, KeptMessages messages, long startNanos) {
+  private Batch add(long key, StoredBatch messages, long startNanos) {
     clock.keepSaving();
     Batch batch = new Batch(route(messages), key, messages, startNanos);
     batchesByKey.put(batch.key, batch);
@@ -595,7 +595,7 @@ final class Outbox {
     bytes -= batch.bytes;
   }
 
-  private Route route(KeptMessages messages) {
+  private Route route(StoredBatch messages) {
     return route(new Route.Name(messages.channel(), messages.to()));
   }
 

@@ -38,7 +38,7 @@ final class OutboxClock {
   }
 
   /// Returns the host's time from which the timeout of a loaded batch counts.
-  long resume(KeptMessages messages) {
+  long resume(StoredBatch messages) {
     // The batch may be newer than the saved time.
     offsetNanos = Math.max(offsetNanos, messages.sentNanos() - host.nowNanos());
     return messages.sentNanos() == 0 ? host.nowNanos() : messages.sentNanos() - offsetNanos;

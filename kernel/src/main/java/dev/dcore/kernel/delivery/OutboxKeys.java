@@ -90,7 +90,7 @@ final class OutboxKeys {
   ///   new numbers
   /// @param extraEdits edits to apply in the same write
   private record Unsaved(
-      KeptMessages messages,
+      StoredBatch messages,
       int bytes,
       long number,
       List<Edit> extraEdits,
@@ -119,7 +119,7 @@ final class OutboxKeys {
   }
 
   private final DurableKeys keys;
-  private final Consumer<List<KeptMessages>> onBatchesSaved;
+  private final Consumer<List<StoredBatch>> onBatchesSaved;
   private final Deque<Unsaved> unsaved = new ArrayDeque<>();
 
   /// Maps the last number of each range that [#skipThrough] has skipped to its first.
@@ -132,7 +132,7 @@ final class OutboxKeys {
 
   /// @param onBatchesSaved receives saved batches in number order, before their senders are
   ///   notified
-  OutboxKeys(DurableKeys keys, Consumer<List<KeptMessages>> onBatchesSaved) {
+  OutboxKeys(DurableKeys keys, Consumer<List<StoredBatch>> onBatchesSaved) {
     this.keys = keys;
     this.onBatchesSaved = onBatchesSaved;
   }
@@ -258,7 +258,7 @@ final class OutboxKeys {
   /// @param extraEdits edits to apply in the same write
   /// @param saved a callback that receives the first message's number, or the reason for a failure
   void save(
-      KeptMessages messages, long number, List<Edit> extraEdits, Consumer<Courier.Sent> saved) {
+      StoredBatch messages, long number, List<Edit> extraEdits, Consumer<Courier.Sent> saved) {
     unsaved.add(new Unsaved(messages, messages.bytes(), number, extraEdits, saved));
     save();
   }
@@ -268,7 +268,7 @@ final class OutboxKeys {
       return;
     }
     List<Draft> drafts = drafts();
-    List<KeptMessages> batches = drafts.stream().map(this::numbered).toList();
+    List<StoredBatch> batches = drafts.stream().map(this::numbered).toList();
     List<Edit> edits = new ArrayList<>();
     batches.forEach(list -> edits.add(put(WAITING, list.items().getFirst().number(), list)));
     drafts.forEach(draft -> draft.parts.forEach(part -> edits.addAll(part.extraEdits())));
@@ -333,7 +333,7 @@ final class OutboxKeys {
     return drafts;
   }
 
-  private KeptMessages numbered(Draft draft) {
+  private StoredBatch numbered(Draft draft) {
     List<Item> items = new ArrayList<>();
     for (Unsaved part : draft.parts) {
       for (Item item : part.messages().items()) {
@@ -356,8 +356,8 @@ final class OutboxKeys {
     }
   }
 
-  static Edit put(byte kind, long number, KeptMessages messages) {
-    return new Edit(key(kind, number), KeptMessages.CODEC.encode(messages));
+  static Edit put(byte kind, long number, StoredBatch messages) {
+    return new Edit(key(kind, number), StoredBatch.CODEC.encode(messages));
   }
 
   static Edit delete(byte kind, long number) {

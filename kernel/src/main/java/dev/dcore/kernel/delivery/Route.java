@@ -37,7 +37,7 @@ final class Route {
     /// The number of the first pending message. Earlier ones were handled or are dead letters.
     long next;
 
-    Batch(Route route, long key, KeptMessages messages, long startNanos) {
+    Batch(Route route, long key, StoredBatch messages, long startNanos) {
       this.route = route;
       this.key = key;
       this.last = messages.items().getLast().number();

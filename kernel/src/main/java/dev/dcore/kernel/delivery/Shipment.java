@@ -6,18 +6,18 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// [Inbox]. The reply is a [Receipt].
 ///
 /// @param to the receiver's name or id, as the sender gave it
-/// @param turn a sequence number that lets the receiver reject stale shipments. It increases with
-///   each shipment of a sender, even across restarts
+/// @param sequence lets the receiver reject stale shipments. It increases with each shipment of a
+///   sender, even across restarts
 /// @param next the number of the first pending message, or 0 if none is pending. The receiver skips
 ///   earlier messages
 /// @param failures how many times handlers have failed on message `next`
-/// @param messages the encoded [KeptMessages], or an empty array if the shipment only asks for a
+/// @param messages the encoded [StoredBatch], or an empty array if the shipment only asks for a
 ///   receipt
 /// @param generation the [Route#generation] of the messages
 record Shipment(
     String channel,
     String to,
-    long turn,
+    long sequence,
     long next,
     int failures,
     byte[] messages,

@@ -175,12 +175,12 @@ public final class Leaderless implements Service {
 
   private void onUpdate(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
     Refusal refusal =
-        Rules.object(update.object()).or(Rules.ttl(update.object(), update.ttlMillis()));
+        Validation.object(update.object()).or(Validation.ttl(update.object(), update.ttlMillis()));
     new Call<>(answer, ErrorCode.INDETERMINATE)
         .withBytes(update.changes().stream().mapToLong(Change::bytes).sum())
         .afterCopy(update.object(), update.consistency(), update.timeoutNanos())
         .run(
-            refusal.or(Rules.changes(update.object(), update.changes())),
+            refusal.or(Validation.changes(update.object(), update.changes())),
             null,
             call -> parts().update(update, call));
   }
@@ -189,7 +189,7 @@ public final class Leaderless implements Service {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
         .afterCopy(read.object(), read.consistency(), read.timeoutNanos())
         .run(
-            Rules.object(read.object()).or(Rules.key(read.object(), read.key())),
+            Validation.object(read.object()).or(Validation.key(read.object(), read.key())),
             read.consistency().equals(Consistency.ONE) ? new Entry(read.key(), List.of()) : null,
             call -> parts().operations.read(read, call));
   }
@@ -199,7 +199,7 @@ public final class Leaderless implements Service {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
         .afterCopy(scan.object(), Consistency.ONE, COPY_WAIT_NANOS)
         .run(
-            Rules.object(scan.object()).or(Rules.limit(scan.limit())),
+            Validation.object(scan.object()).or(Validation.limit(scan.limit())),
             new Page<>(List.of(), null),
             call -> call.accept(Answer.of(catalog().scan(object, scan.from(), scan.limit()))));
   }
@@ -208,7 +208,7 @@ public final class Leaderless implements Service {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
         .afterCopy()
         .run(
-            Rules.limit(list.limit()),
+            Validation.limit(list.limit()),
             new Page<>(List.of(), null),
             call -> call.answerOnceSaved(catalog().list(list.prefix(), list.from(), list.limit())));
   }
@@ -217,7 +217,7 @@ public final class Leaderless implements Service {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
         .afterCopy(size.object(), Consistency.ONE, COPY_WAIT_NANOS)
         .run(
-            Rules.object(size.object()),
+            Validation.object(size.object()),
             0L,
             call -> call.answerOnceSaved(catalog().size(Key.of(size.object()))));
   }

@@ -41,7 +41,7 @@ public final class Messenger implements Service {
 
   /// The reserved name of a probe letter. A probe has no content, and only asks the receiver to
   /// report how many of the lane's letters it has handled.
-  public static final String SETTLE = "dcore-settle";
+  public static final String PROBE = "dcore-settle";
 
   /// How often an application must report [Handled]: each time the *costs* of the letters that it
   /// has handled add up to this amount. A letter's cost is its size in bytes plus a fixed overhead.
@@ -71,7 +71,7 @@ public final class Messenger implements Service {
   }
 
   /// Reports that the application has handled a lane's letters up to a [Letter#position]. Submit it
-  /// after each [#SETTLE] letter, and whenever [#HANDLED_COST] has been handled since the last
+  /// after each [#PROBE] letter, and whenever [#HANDLED_COST] has been handled since the last
   /// report.
   public record Handled(Lane lane, long position) implements Question<Boolean> {}
 
@@ -111,8 +111,8 @@ public final class Messenger implements Service {
   /// Sends a request. The answer is its outcome.
   ///
   /// @param to a member's name or id
-  /// @param inTurn whether the request must stay behind earlier one-way messages to that member
-  public record Ask(String to, Letter letter, boolean inTurn) implements Question<Outcome> {}
+  /// @param ordered whether the request must stay behind earlier one-way messages to that member
+  public record Ask(String to, Letter letter, boolean ordered) implements Question<Outcome> {}
 
   /// Replies to a received request. The answer is whether the requester is still waiting.
   public record Answer(long answerTo, Outcome outcome) implements Question<Boolean>, Posted {}
@@ -340,7 +340,7 @@ public final class Messenger implements Service {
       return;
     }
     SendWindow window = windows.get(new Lane(to.id(), false));
-    if (ask.inTurn() && window != null && window.isStalled()) {
+    if (ask.ordered() && window != null && window.isStalled()) {
       queue(ask, window, to.id(), answer);
     } else {
       requester.add(to.id(), ask.letter(), answer);
@@ -354,7 +354,7 @@ public final class Messenger implements Service {
     Outgoing placeholder =
         new Outgoing(
             ask.to(),
-            new Letter(SETTLE, false, new byte[0], 0),
+            new Letter(PROBE, false, new byte[0], 0),
             sendDeferredCallback(++lastQueuedId));
     if (queuedBytes + letter.body().length > QUEUED_BYTES_MAX || !window.add(placeholder)) {
       answer.accept(

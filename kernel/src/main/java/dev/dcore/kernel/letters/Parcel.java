@@ -59,17 +59,17 @@ record Parcel(boolean topic, long position, List<Item> items) {
   }
 
   /// Unpacks the letters, and gives each one its end offset in the stream. A probe yields one empty
-  /// letter with the reserved name `Messenger.SETTLE`.
+  /// letter with the reserved name `Messenger.PROBE`.
   ///
   /// @throws IllegalArgumentException if an item is not a valid letter
   List<Letter> letters() {
     if (items.isEmpty()) {
-      return List.of(new Letter(Messenger.SETTLE, topic, new byte[0], 0, position));
+      return List.of(new Letter(Messenger.PROBE, topic, new byte[0], 0, position));
     }
     long[] end = {position};
     return letters(
         items,
-        Messenger.SETTLE,
+        Messenger.PROBE,
         (name, body) -> {
           end[0] += SendWindow.cost(body);
           return new Letter(name, topic, body, 0, end[0]);

@@ -66,8 +66,8 @@ final class SendWindow {
       taken.add(next);
       cost += letterCost;
       sent += letterCost;
-      if (next.letter().name().equals(Messenger.SETTLE)) {
-        // A SETTLE letter is a placeholder for a request that had to wait behind earlier letters.
+      if (next.letter().name().equals(Messenger.PROBE)) {
+        // A PROBE letter is a placeholder for a request that had to wait behind earlier letters.
         // End the batch here, so that the request is sent before any later letters.
         break;
       }

@@ -100,28 +100,28 @@ class TableTest {
     }
     assertFalse(
         large.series().firstEntry().getValue().byTag().firstEntry().getValue().areTooMany());
-    byte[] reply = Wire.reply(large);
-    Series first = Wire.read(reply).series().firstEntry().getValue();
-    assertTrue(reply.length <= Wire.REPLY_BYTES_MAX);
+    byte[] reply = AggregationMessages.reply(large);
+    Series first = AggregationMessages.read(reply).series().firstEntry().getValue();
+    assertTrue(reply.length <= AggregationMessages.REPLY_BYTES_MAX);
     assertEquals(4_000, first.all().count());
     assertTrue(first.byTag().firstEntry().getValue().areTooMany());
   }
 
   @Test
   void theBytesArePinnedAndDamageIsRefusedOrHarmless() throws MalformedFrame {
-    byte[] reply = Wire.reply(table("a", Map.of("z", "b"), -1, 2));
+    byte[] reply = AggregationMessages.reply(table("a", Map.of("z", "b"), -1, 2));
     assertEquals(
         "0a690a016112640a29080111000000000000f03f19000000000000f0bf21000000000000"
             + "0040282d3208fffd0f0180fe1f0110051a350a017a12300a2e0a01621229080111000000"
             + "000000f03f19000000000000f0bf210000000000000040282d3208fffd0f0180fe1f01108001",
         HexFormat.of().formatHex(reply));
-    Table table = Wire.read(reply);
+    Table table = AggregationMessages.read(reply);
     int refused = 0;
     for (int bit = 0; bit < reply.length * Byte.SIZE; bit++) {
       byte[] damaged = reply.clone();
       damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
       try {
-        byte[] _ = Wire.reply(table.plus(Wire.read(damaged)));
+        byte[] _ = AggregationMessages.reply(table.plus(AggregationMessages.read(damaged)));
       } catch (MalformedFrame _) {
         refused++;
       }

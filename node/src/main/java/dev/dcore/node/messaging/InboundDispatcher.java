@@ -278,7 +278,7 @@ public final class InboundDispatcher implements Messenger.Application {
     Messenger.Lane lane = new Messenger.Lane(from, letter.topic());
     long reported = reportedOffsets.getOrDefault(lane, 0L);
     boolean restarted = letter.position() < reported;
-    boolean reportRequested = letter.name().equals(Messenger.SETTLE);
+    boolean reportRequested = letter.name().equals(Messenger.PROBE);
     // To save traffic, progress is normally reported only in steps of HANDLED_COST.
     if (reportRequested || restarted || letter.position() - reported >= Messenger.HANDLED_COST) {
       reportedOffsets.put(lane, letter.position());

@@ -64,7 +64,7 @@ public final class MessageBus extends Messages {
   }
 
   private void toInbox(byte[] text, Received received) throws NotReady, InterruptedException {
-    new InboxText().deliver(inbound, context, received.from(), text);
+    new InboxDelivery().deliver(inbound, context, received.from(), text);
   }
 
   private void end(@Nullable Throwable failure) {

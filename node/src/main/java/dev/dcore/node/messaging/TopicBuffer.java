@@ -36,7 +36,8 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   /// @param skipped the number of messages that were dropped just before this one
   /// @param delivery the object that tracks whether the message was confirmed, or null unless the
   ///   message came through the reliable inbox channel
-  private record RawMessage(Member from, byte[] body, long skipped, @Nullable InboxText delivery) {}
+  private record RawMessage(
+      Member from, byte[] body, long skipped, @Nullable InboxDelivery delivery) {}
 
   /// A message whose receipt the watcher must confirm explicitly.
   ///
@@ -91,7 +92,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     }
   }
 
-  synchronized void add(Member from, byte[] body, @Nullable InboxText delivery) {
+  synchronized void add(Member from, byte[] body, @Nullable InboxDelivery delivery) {
     boolean full = waiting.size() >= backlog.messagesMax() || bytes + body.length > bytesMax;
     if (full && backlog.dropsNewest()) {
       skipped++;
@@ -110,7 +111,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     notifyAll();
   }
 
-  private void reportDropped(@Nullable InboxText delivery) {
+  private void reportDropped(@Nullable InboxDelivery delivery) {
     if (delivery != null) {
       delivery.onLost(this);
     }
@@ -201,7 +202,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
         reportDropped(next.delivery());
         continue;
       }
-      InboxText delivery = next.delivery();
+      InboxDelivery delivery = next.delivery();
       if (delivery != null) {
         delivery.onTaken(this);
       }

@@ -9,7 +9,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.Inventory;
 import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.resources.Orders;
+import dev.dcore.kernel.resources.ResourceTransactions;
 import dev.dcore.kernel.resources.Planner;
 import dev.dcore.kernel.resources.ResourceDuty;
 import dev.dcore.kernel.resources.ResourceKeys;
@@ -124,7 +124,7 @@ public final class PlacedResources extends Resources {
       long revision =
           type.type().quota() > 0
               ? insertWithinQuota(name, spec)
-              : host.execute(Orders.create(name, spec, type));
+              : host.execute(ResourceTransactions.create(name, spec, type));
       if (revision > 0) {
         return revision;
       }
@@ -151,7 +151,7 @@ public final class PlacedResources extends Resources {
         throw new KvStoreFailed(
             ErrorCode.LIMIT_EXCEEDED, "the quota allows only " + quota + " of type " + spec.type());
       }
-      long revision = host.execute(Orders.create(name, spec, type));
+      long revision = host.execute(ResourceTransactions.create(name, spec, type));
       directory.awaitReached(revision);
       return revision;
     } finally {
@@ -172,7 +172,7 @@ public final class PlacedResources extends Resources {
 
   @Override
   public void delete(String name) throws KvStoreFailed, InterruptedException {
-    long revision = change(name, stored -> Orders.delete(name, stored));
+    long revision = change(name, stored -> ResourceTransactions.delete(name, stored));
     Duration step = Duration.ofSeconds(1);
     for (Duration left = handoverTimeout(); ; left = left.minus(step)) {
       // Wait until the record is gone, or belongs to a new resource with the same name.
@@ -188,7 +188,7 @@ public final class PlacedResources extends Resources {
       // Once the last host of a type has gone, no member may be left to carry out the order.
       String type = remaining.resource().spec().type();
       if (queryInventory(inventory -> inventory.hosts(type).isEmpty())) {
-        long _ = host.execute(Orders.deleteOrphan(name, remaining));
+        long _ = host.execute(ResourceTransactions.deleteOrphan(name, remaining));
       }
     }
   }
@@ -219,7 +219,7 @@ public final class PlacedResources extends Resources {
     }
     long token = queryInventory(inventory -> inventory.tokenAt(directory.reached()));
     long revision =
-        change(name, current -> Orders.move(name, current, to.id(), "it was moved there", token));
+        change(name, current -> ResourceTransactions.move(name, current, to.id(), "it was moved there", token));
     directory.require(() -> !isOlder(name, revision));
     Kept moved =
         await(
@@ -294,7 +294,7 @@ public final class PlacedResources extends Resources {
   @Override
   public void rebalance() throws KvStoreFailed, InterruptedException {
     for (String type : queryInventory(inventory -> List.copyOf(inventory.types()))) {
-      KvAnswer _ = StoreCalls.await(store.execute(Orders.balance(type)), KvAnswer.class);
+      KvAnswer _ = StoreCalls.await(store.execute(ResourceTransactions.balance(type)), KvAnswer.class);
     }
   }
 

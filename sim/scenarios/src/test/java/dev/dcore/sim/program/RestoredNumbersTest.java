@@ -9,8 +9,8 @@ import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.resources.Orders;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.resources.ResourceTransactions;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -206,7 +206,7 @@ class RestoredNumbersTest {
     long number;
     try (Node node = start(voter)) {
       // With no handler, the resource has no owner yet, so the backup has no lease to wait out.
-      var order = Orders.create("r", ResourceSpec.of("t"));
+      var order = ResourceTransactions.create("r", ResourceSpec.of("t"));
       var _ = node.keyValues().bytes().store().execute(order).get();
       assertEquals(1, change(node));
       backUp(node, backup);

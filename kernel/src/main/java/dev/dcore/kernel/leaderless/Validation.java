@@ -8,8 +8,8 @@ import java.util.List;
 
 /// Validates the arguments of requests to [Leaderless]. Each method returns why its arguments are
 /// invalid, or `Refusal.NONE` if they are valid. These checks do not depend on the replica's state.
-final class Rules {
-  private Rules() {}
+final class Validation {
+  private Validation() {}
 
   static Refusal object(ObjectId object) {
     String name = object.name();

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Tracks the delivery of one message that arrived on the reliable channel [Messages#INBOX]. The
 /// message is passed to this node's subscribers (*watchers*) of the topic with the same name. The
 /// sender keeps the message until a watcher has confirmed it.
-final class InboxText {
+final class InboxDelivery {
   /// Delivery pauses while any watcher has this many unread messages, so that none is dropped.
   private static final int UNREAD_MAX = 10;
 

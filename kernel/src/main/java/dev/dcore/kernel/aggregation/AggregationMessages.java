@@ -28,7 +28,7 @@ import java.util.TreeMap;
 ///
 /// A histogram bucket's key is the value's floating-point representation without the lowest `shift`
 /// bits.
-final class Wire {
+final class AggregationMessages {
   /// Maximum size of a reply that includes the per-tag groups. A larger reply is sent without them,
   /// and then always fits in a message.
   static final int REPLY_BYTES_MAX = 256 << 10;
@@ -43,8 +43,8 @@ final class Wire {
           .fixed(3, each -> Double.doubleToLongBits(each.min()))
           .fixed(4, each -> Double.doubleToLongBits(each.max()))
           .number(5, each -> each.shift)
-          .bytes(6, Wire::buckets)
-          .build(Wire::summary);
+          .bytes(6, AggregationMessages::buckets)
+          .build(AggregationMessages::summary);
 
   private static final RecordCodec<Map.Entry<String, Summary>> GROUP = named(SUMMARY);
 
@@ -70,7 +70,7 @@ final class Wire {
           .number(2, _ -> Table.NAMES_MAX)
           .build(v -> new Table(map(v.list(1, SERIES))));
 
-  private Wire() {}
+  private AggregationMessages() {}
 
   static byte[] request(int rounds) {
     return REQUEST.encode(rounds);

@@ -13,10 +13,10 @@ import java.util.List;
 /// @param items one or more messages with consecutive sequence numbers
 /// @param sentNanos the time on the [OutboxClock] from which the timeout counts. If a stored batch
 ///   lacks it, the timeout counts from the sender's last restart
-record KeptMessages(
+record StoredBatch(
     String channel, String to, long timeoutNanos, String reason, List<Item> items, long sentNanos) {
-  static final RecordCodec<KeptMessages> CODEC =
-      RecordCodec.plain("kept messages", KeptMessages.class, Item.CODEC);
+  static final RecordCodec<StoredBatch> CODEC =
+      RecordCodec.plain("kept messages", StoredBatch.class, Item.CODEC);
 
   /// The memory that a batch needs in addition to its contents.
   private static final int OVERHEAD_BYTES = 400;
@@ -26,7 +26,7 @@ record KeptMessages(
 
   private static final int CHARACTER_BYTES_MAX = 3;
 
-  static KeptMessages read(byte[] saved) {
+  static StoredBatch read(byte[] saved) {
     return CODEC.decodeOwn(saved, "kept messages");
   }
 
@@ -40,7 +40,7 @@ record KeptMessages(
   }
 
   /// Returns a copy with other messages and another reason.
-  KeptMessages with(List<Item> newItems, String newReason) {
-    return new KeptMessages(channel, to, timeoutNanos, newReason, newItems, sentNanos);
+  StoredBatch with(List<Item> newItems, String newReason) {
+    return new StoredBatch(channel, to, timeoutNanos, newReason, newItems, sentNanos);
   }
 }

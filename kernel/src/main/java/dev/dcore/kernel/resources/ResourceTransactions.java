@@ -14,8 +14,8 @@ import java.util.List;
 /// Several methods take the `current` resource, as the caller read it from the store together with
 /// its revision (a `Kept`). Their transactions have no effect if the resource has changed since.
 @Internal
-public final class Orders {
-  private Orders() {}
+public final class ResourceTransactions {
+  private ResourceTransactions() {}
 
   /// Creates a resource, unless one with this name exists.
   public static KvMutation.Txn create(String name, ResourceSpec spec) {
