@@ -8,10 +8,8 @@ package dev.dcore.kernel.aggregation;
 // Design decisions
 //
 // Aggregates follow a binary trie over the members' ids, as in Willow. A member that does not run
-// the
-// protocol is just a contact that fails. Agents publish nothing unless asked to, because the
-// protocol sends
-// several times as much as an idle agent. See docs/guides/aggregates.md.
+// the protocol is just a contact that fails. Agents publish nothing unless asked to, because the
+// protocol sends several times as much as an idle agent. See docs/guides/aggregates.md.
 //
 // Rejected alternatives:
 //

@@ -195,7 +195,8 @@ public final class Hosting {
     return count;
   }
 
-  /// Stops all resources and saves their states. No resource starts afterwards. This is complete when [#held] is 0.
+  /// Stops all resources and saves their states. No resource starts afterwards. This is complete
+  /// when [#held] is 0.
   public void close() {
     closing = true;
     due.addAll(localResources.keySet());

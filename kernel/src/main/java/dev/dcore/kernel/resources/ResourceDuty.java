@@ -3,13 +3,10 @@ package dev.dcore.kernel.resources;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.coordinators.Duty;
-import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.KvItem;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The background task that manages resources on one member. A *resource* is a named unit of work
 /// that one member owns at a time. A member that accepts resources of a type is a *host* of that
@@ -39,18 +36,16 @@ public final class ResourceDuty implements Duty {
     this.placing = new Placing(inventory, strategies, hosting);
   }
 
-
-
   /// Sets a custom placement strategy for a type. All hosts of the type should set the same one.
   public void strategy(String type, Strategy strategy) {
     strategies.put(type, strategy);
   }
 
+  public Hosting hosting() {
+    return hosting;
+  }
 
-
-  public Hosting hosting() { return hosting; }
-
-public Inventory inventory() {
+  public Inventory inventory() {
     return inventory;
   }
 
@@ -58,10 +53,6 @@ public Inventory inventory() {
   public Strategy strategyOf(String type) {
     return strategies.getOrDefault(type, inventory.strategy(type));
   }
-
-
-
-
 
   @Override
   public void onKey(KvItem item) {

@@ -9,11 +9,11 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.Inventory;
 import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.resources.ResourceTransactions;
 import dev.dcore.kernel.resources.Planner;
 import dev.dcore.kernel.resources.ResourceDuty;
 import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.resources.ResourceTransactions;
 import dev.dcore.kernel.resources.ResourceType;
 import dev.dcore.kernel.resources.Strategy;
 import dev.dcore.kernel.store.KvAnswer;
@@ -219,7 +219,10 @@ public final class PlacedResources extends Resources {
     }
     long token = queryInventory(inventory -> inventory.tokenAt(directory.reached()));
     long revision =
-        change(name, current -> ResourceTransactions.move(name, current, to.id(), "it was moved there", token));
+        change(
+            name,
+            current ->
+                ResourceTransactions.move(name, current, to.id(), "it was moved there", token));
     directory.require(() -> !isOlder(name, revision));
     Kept moved =
         await(
@@ -294,21 +297,25 @@ public final class PlacedResources extends Resources {
   @Override
   public void rebalance() throws KvStoreFailed, InterruptedException {
     for (String type : queryInventory(inventory -> List.copyOf(inventory.types()))) {
-      KvAnswer _ = StoreCalls.await(store.execute(ResourceTransactions.balance(type)), KvAnswer.class);
+      KvAnswer _ =
+          StoreCalls.await(store.execute(ResourceTransactions.balance(type)), KvAnswer.class);
     }
   }
 
-/// Returns the moves that [#rebalance] would make.
-List<Planner.Move> planned() throws KvStoreFailed, InterruptedException {
-return directory.query(duty -> {
-Inventory inventory = duty.inventory();
-List<Planner.Move> moves = new ArrayList<>();
-for (String type : inventory.types()) {
-moves.addAll(Planner.plan(inventory.hosts(type), inventory.ofType(type), duty.strategyOf(type), true));
-}
-return moves;
-});
-}
+  /// Returns the moves that [#rebalance] would make.
+  List<Planner.Move> planned() throws KvStoreFailed, InterruptedException {
+    return directory.query(
+        duty -> {
+          Inventory inventory = duty.inventory();
+          List<Planner.Move> moves = new ArrayList<>();
+          for (String type : inventory.types()) {
+            moves.addAll(
+                Planner.plan(
+                    inventory.hosts(type), inventory.ofType(type), duty.strategyOf(type), true));
+          }
+          return moves;
+        });
+  }
 
   @Override
   public ResourceType configure(String type, UnaryOperator<ResourceType> change)
@@ -402,7 +409,7 @@ return moves;
   }
 
   /// Checks that the store is reachable. If it is not, this node's view may be stale.
-void requireFresh() throws KvStoreFailed, InterruptedException {
+  void requireFresh() throws KvStoreFailed, InterruptedException {
     // A linearizable read of an arbitrary key proves that the store is reachable.
     KvQuery any = new KvQuery.Get(ResourceKeys.type("any"), 0);
     var _ = directory.await(store.ask(any, ReadLevel.LINEARIZABLE));

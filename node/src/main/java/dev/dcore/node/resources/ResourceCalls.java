@@ -1,6 +1,5 @@
 package dev.dcore.node.resources;
 
-import dev.dcore.node.ResourceRequest;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -8,6 +7,7 @@ import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.Messages;
+import dev.dcore.node.ResourceRequest;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
@@ -341,27 +341,26 @@ public final class ResourceCalls {
     }
   }
 
-/// A request whose body is decoded on demand.
-public static final class EncodedRequest extends ResourceRequest {
-  private final String name;
-  private final byte[] body;
-  private final Payloads payloads;
+  /// A request whose body is decoded on demand.
+  public static final class EncodedRequest extends ResourceRequest {
+    private final String name;
+    private final byte[] body;
+    private final Payloads payloads;
 
-  EncodedRequest(String name, byte[] body, Payloads payloads) {
-    this.name = name;
-    this.body = body;
-    this.payloads = payloads;
+    EncodedRequest(String name, byte[] body, Payloads payloads) {
+      this.name = name;
+      this.body = body;
+      this.payloads = payloads;
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public <T> T as(Class<T> type) throws IOException {
+      return payloads.decode(body, type);
+    }
   }
-
-  @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public <T> T as(Class<T> type) throws IOException {
-    return payloads.decode(body, type);
-  }
-}
-
 }

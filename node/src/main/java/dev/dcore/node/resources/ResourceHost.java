@@ -11,7 +11,6 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.resources.ResourceDuty;
 import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.Strategy;
 import dev.dcore.kernel.store.KvAnswer;
@@ -88,9 +87,11 @@ public final class ResourceHost {
     offer(type, capacity);
   }
 
-
-/// Offers to own resources whose type has no handler, once the cluster has any resource. The empty type name stands for all such types.
-public void offerAnyWhenUsed() { directory.whenUsed(() -> offer("", 0)); }
+  /// Offers to own resources whose type has no handler, once the cluster has any resource. The
+  /// empty type name stands for all such types.
+  public void offerAnyWhenUsed() {
+    directory.whenUsed(() -> offer("", 0));
+  }
 
   private void offer(String type, long capacity) {
     Metadata tags = tags();
@@ -146,7 +147,8 @@ public void offerAnyWhenUsed() { directory.whenUsed(() -> offer("", 0)); }
 
   void giveUp(String name, String reason) {
     boolean _ =
-        directory.run(duty -> duty.hosting().giveUp(name, reason.isBlank() ? "no reason was given" : reason));
+        directory.run(
+            duty -> duty.hosting().giveUp(name, reason.isBlank() ? "no reason was given" : reason));
   }
 
   /// Writes a resource's state to the store, provided that this node still owns the resource.
@@ -231,7 +233,6 @@ public void offerAnyWhenUsed() { directory.whenUsed(() -> offer("", 0)); }
     }
   }
 
-
   /// Waits for other nodes to take over the resources, which keep serving requests in the meantime.
   /// Uses at most half of the remaining shutdown time, so that the other half is left for stopping
   /// the remaining resources.
@@ -269,7 +270,8 @@ public void offerAnyWhenUsed() { directory.whenUsed(() -> offer("", 0)); }
   /// If the store refused to save some states, writes them to the local disk instead. This node
   /// still owns those resources, so no other node has stored a newer state.
   private void saveToLocalDisk() throws KvStoreFailed, InterruptedException {
-    for (Map.Entry<String, byte[]> state : directory.query(duty -> duty.hosting().unstored()).entrySet()) {
+    for (Map.Entry<String, byte[]> state :
+        directory.query(duty -> duty.hosting().unstored()).entrySet()) {
       Kept stored = directory.get(state.getKey());
       if (stored != null) {
         runs.saveToLocalDisk(state.getKey(), stored, state.getValue());

@@ -14,7 +14,7 @@ final class ResourceMessages {
   ///
   /// @param name the name of the user's message, or [#PING]
   record Call(String resource, String name, byte[] body) {
-static final RecordCodec<Call> CODEC = RecordCodec.plain("resource call", Call.class);
+    static final RecordCodec<Call> CODEC = RecordCodec.plain("resource call", Call.class);
   }
 
   /// The reply to a [Call].
@@ -23,7 +23,7 @@ static final RecordCodec<Call> CODEC = RecordCodec.plain("resource call", Call.c
   /// @param failure why the handler failed, or an empty string
   /// @param unhandled whether the request failed before it reached user code
   record Answer(boolean away, String failure, byte[] body, boolean unhandled) {
-static final RecordCodec<Answer> CODEC = RecordCodec.plain("resource answer", Answer.class);
+    static final RecordCodec<Answer> CODEC = RecordCodec.plain("resource answer", Answer.class);
 
     static final Answer AWAY = new Answer(true, "", new byte[0], false);
 

@@ -1,15 +1,14 @@
 package dev.dcore.node.resources;
 
-import dev.dcore.kernel.resources.Host;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.resources.ResourceType;
 import dev.dcore.node.ResourceView;
-import dev.dcore.node.Resources;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.context.Pass;
@@ -18,9 +17,7 @@ import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.resources.ResourcesApi.ResourceInfo;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +92,6 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
     return text == null ? "" : text;
   }
 
-
   private static ResourceInfo info(ResourceView view) {
     ResourceSpec spec = view.spec();
     return new ResourceInfo(
@@ -163,7 +159,8 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
                 move ->
                     new ResourcesApi.PlannedMove(
                         move.resource(),
-                        Json.orNull(Host.nameOf(move.from())), Json.orNull(Host.nameOf(move.to())),
+                        Json.orNull(Host.nameOf(move.from())),
+                        Json.orNull(Host.nameOf(move.to())),
                         move.reason()))
             .toList());
   }

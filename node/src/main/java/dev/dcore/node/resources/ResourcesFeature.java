@@ -1,7 +1,6 @@
 package dev.dcore.node.resources;
 
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.node.Resources;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.coordination.Sessions;
@@ -15,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The feature that provides a node's [dev.dcore.node.Resources]. It starts nothing until it is first used.
+/// The feature that provides a node's [dev.dcore.node.Resources]. It starts nothing until it is
+/// first used.
 public final class ResourcesFeature implements Feature, Served {
   private record Components(ResourceHost host, ResourceCalls calls, PlacedResources resources) {}
 

@@ -95,7 +95,7 @@ public final class Gaps {
     if (findings.subject().faultsNamed()) {
       return List.of(OTHER_FAULTS);
     }
-    // If the evidence does not say whether a fault is relevant, it is if the run counted it.
+    // Without evidence about a kind of fault, it is relevant if the findings list it.
     Map<FaultKind, Boolean> relevant = findings.evidence().relevantFaults();
     List<String> names =
         Stream.of(FaultKind.values())
