@@ -21,22 +21,17 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,28 +42,20 @@ final class Exchange implements Runnable {
   static final HttpVersion VERSION = HttpVersion.HTTP_1_1;
 
   /// Maximum size of one socket write. The stall timeout applies to each write.
-  private static final int CHUNK_BYTES = 32 << 10;
-
-  /// Initial size of a stream's buffer. It is small, because thousands of streams may be open and
-  /// idle.
-  private static final int BUFFER_BYTES_INITIAL = 512;
-
-  /// A stream's buffer may grow to this size freely. Any further growth must fit in the memory
-  /// budget.
-  private static final int BUFFER_BYTES_UNCHARGED = 2 << 10;
+  static final int CHUNK_BYTES = 32 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
+  final Connection connection;
+  final Room.Share requestMemory;
+  final ResponseBudget.Holder responseMemory;
   private final HttpPort port;
-  private final Connection connection;
   private final HttpRequest head;
   private final boolean probesOnly;
-  private final Room.Share requestMemory;
-  private final ResponseBudget.Holder responseMemory;
   private boolean bodyRead;
 
   /// Makes the writer of the stream repeat its last event, or null if it cannot.
-  private @Nullable Runnable rewind;
+  @Nullable Runnable rewind;
 
   /// A connection of at least this age is closed after this response.
   private volatile long ageNanosMax = Long.MAX_VALUE;
@@ -286,10 +273,6 @@ final class Exchange implements Runnable {
     }
   }
 
-  void onEventDropped(Runnable action) {
-    rewind = action;
-  }
-
   /// Sends the response, or an error if there is not enough memory for it.
   ///
   /// @return whether to keep the connection alive
@@ -331,7 +314,7 @@ final class Exchange implements Runnable {
   /// resources.
   private static void discard(Answer.Written stream) throws InterruptedException {
     try {
-      stream.writer().write(new FailingOutput());
+      stream.writer().write(new ResponseStream.Rejected());
     } catch (IOException _) {
       // Expected: the output always fails.
     }
@@ -397,7 +380,7 @@ final class Exchange implements Runnable {
       Thread thread = Thread.currentThread();
       port.later(() -> connection.stream(thread));
     }
-    Output out = new Output(response, written.endless());
+    ResponseStream out = new ResponseStream(this, response, written.endless());
     written.writer().write(out);
     out.finish();
     return keepAlive;
@@ -456,7 +439,7 @@ final class Exchange implements Runnable {
   }
 
   /// Writes a part of the response, and waits until the OS has accepted it.
-  private void write(Object part) throws IOException, InterruptedException {
+  void write(Object part) throws IOException, InterruptedException {
     CompletableFuture<Boolean> written = new CompletableFuture<>();
     port.later(() -> connection.write(part, written));
     try {
@@ -470,159 +453,5 @@ final class Exchange implements Runnable {
       throw new IOException("the client disconnected", e);
     }
     responseMemory.progressed();
-  }
-
-  /// The output of a rejected stream. Every write fails.
-  private static final class FailingOutput extends OutputStream {
-    @Override
-    public void write(int oneByte) throws IOException {
-      flush();
-    }
-
-    @Override
-    public void flush() throws IOException {
-      throw new IOException("the stream was rejected");
-    }
-  }
-
-  /// Buffers small writes into chunks. The first flush also sends the response's head.
-  private final class Output extends OutputStream {
-    private final HttpResponse response;
-    private final boolean endless;
-    private byte[] buffer = new byte[BUFFER_BYTES_INITIAL];
-    private int count;
-    private boolean headSent;
-
-    /// The size of a large event that the next write or flush sends, or 0. By then, the writer can
-    /// have dropped its own copy, which no budget would cover while the client stalls.
-    private int eventBytes;
-
-    private long eventChecksum;
-
-    /// How much of the event has been sent. Between two writes it is 0, unless the event was
-    /// dropped and the writer must repeat it.
-    private int sentBytes;
-
-    Output(HttpResponse response, boolean endless) {
-      this.endless = endless;
-      this.response = response;
-    }
-
-    @Override
-    public void write(int oneByte) throws IOException {
-      write(new byte[] {(byte) oneByte}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] from, int offset, int length) throws IOException {
-      collectEvent();
-      boolean isLarge = requestMemory.isHeld() && length > Room.SMALL_BYTES;
-      long checksum = isLarge ? checksum(from, offset, length) : -1;
-      if (sentBytes > 0 && checksum != eventChecksum) {
-        throw new IOException("an event that was partly sent is no longer available");
-      }
-      if (!isLarge) {
-        requestMemory.close();
-        collect(from, offset, length);
-        return;
-      }
-      // Charge these bytes to the response budget instead of the request's reservation. That budget
-      // takes them from a stalled client when other clients need the memory.
-      try (requestMemory) {
-        if (!responseMemory.takeEvent(from, offset, offset + length, rewind != null)) {
-          throw new IOException("there is no memory for the next event");
-        }
-      } catch (InterruptedException e) {
-        throw clientGoneError(e);
-      }
-      eventBytes = length;
-      eventChecksum = checksum;
-    }
-
-    private static long checksum(byte[] bytes, int offset, int length) {
-      CRC32C checksum = new CRC32C();
-      checksum.update(bytes, offset, length);
-      return checksum.getValue();
-    }
-
-    private void collectEvent() throws IOException {
-      int length = eventBytes;
-      if (length == 0) {
-        return;
-      }
-      eventBytes = 0;
-      try (responseMemory) {
-        while (sentBytes < length) {
-          int taken = Math.min(length - sentBytes, buffer.length - count);
-          if (!responseMemory.copyEvent(sentBytes, buffer, count, taken)) {
-            Objects.requireNonNull(rewind).run();
-            return;
-          }
-          sentBytes += taken;
-          count += taken;
-          makeRoom();
-        }
-        sentBytes = 0;
-      }
-    }
-
-    private void collect(byte[] from, int offset, int length) throws IOException {
-      for (int at = 0; at < length; ) {
-        int taken = Math.min(length - at, buffer.length - count);
-        System.arraycopy(from, offset + at, buffer, count, taken);
-        at += taken;
-        count += taken;
-        makeRoom();
-      }
-    }
-
-    private void makeRoom() throws IOException {
-      if (count < buffer.length) {
-        return;
-      }
-      if (count < CHUNK_BYTES && mayDouble()) {
-        buffer = Arrays.copyOf(buffer, 2 * count);
-      } else {
-        flush();
-      }
-    }
-
-    /// Returns whether the buffer may double in size. An endless stream keeps its buffer
-    /// indefinitely, so it must reserve the added bytes first. It reserves them twice, because the
-    /// socket also holds a copy while the client is slow.
-    private boolean mayDouble() {
-      return !endless || count < BUFFER_BYTES_UNCHARGED || connection.memory().tryAdd(2L * count);
-    }
-
-    private static IOException clientGoneError(InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return (IOException) new InterruptedIOException("the client disconnected").initCause(e);
-    }
-
-    @Override
-    public void flush() throws IOException {
-      collectEvent();
-      try {
-        if (!headSent) {
-          headSent = true;
-          Exchange.this.write(response);
-        }
-        if (count > 0) {
-          // The OS has the bytes when this returns, so the array can be reused.
-          Exchange.this.write(new DefaultHttpContent(Unpooled.wrappedBuffer(buffer, 0, count)));
-          count = 0;
-        }
-      } catch (InterruptedException e) {
-        throw clientGoneError(e);
-      }
-    }
-
-    void finish() throws IOException, InterruptedException {
-      flush();
-      if (sentBytes > 0) {
-        throw new IOException("the stream ended inside an event");
-      }
-      Exchange.this.write(LastHttpContent.EMPTY_LAST_CONTENT);
-    }
   }
 }

@@ -110,7 +110,7 @@ public final class Request {
   /// @hidden
   @Internal
   public void onEventDropped(Runnable rewind) {
-    exchange.onEventDropped(rewind);
+    exchange.rewind = rewind;
   }
 
   /// Registers an action that runs once if the response cannot be delivered. The action might
