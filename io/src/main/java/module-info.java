@@ -27,6 +27,8 @@ module dev.dcore.io {
   exports dev.dcore.io.coordinators;
   exports dev.dcore.io.dns;
   exports dev.dcore.io.http;
+  exports dev.dcore.io.http.server to
+      dev.dcore.etcd;
   exports dev.dcore.io.identity;
   exports dev.dcore.io.persistence;
   exports dev.dcore.io.platform to

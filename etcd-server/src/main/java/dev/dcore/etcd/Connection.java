@@ -1,12 +1,12 @@
 package dev.dcore.etcd;
 
+import dev.dcore.io.http.server.ClientConnection;
 import dev.dcore.io.identity.Tls;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.node.security.CredentialExpiries;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -24,14 +25,27 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One client's connection. It checks the client's certificate, detects the HTTP version, and
 /// batches the responses of one loop iteration into one write. Confined to the event loop of the
 /// [Port].
-final class Connection extends ByteToMessageDecoder {
-  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+final class Connection extends ClientConnection {
+  /// The time that a client has to complete its handshake, send its first bytes and authenticate.
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Estimated memory per call: its HTTP stream, its handler and a small message.
+  private static final int CALL_BYTES = 3 << 10;
+
+  /// The number of calls whose memory is reserved along with the connection. A client can therefore
+  /// renew leases and delete keys even if other clients have used up the memory.
+  private static final int CALLS_INCLUDED = 4;
+
+  private static final int CONNECTION_BYTES = (8 << 10) + CALLS_INCLUDED * CALL_BYTES;
+
+  private static final Status NO_MEMORY =
+      new Status(
+          Status.RESOURCE_EXHAUSTED,
+          "dcore: there is no memory for another connection or call: " + ClientMemory.ADVICE);
 
   /// The bytes `PRI `. The HTTP/2 preface starts with them, and no HTTP/1.1 request does.
   private static final int HTTP2_START = 0x50524920;
@@ -45,9 +59,6 @@ final class Connection extends ByteToMessageDecoder {
   private record CachedIdentity(byte[] token, Identity identity, long nanos) {}
 
   private final Port port;
-  private final Channel channel;
-  private final ConnectionMemory memory;
-  private final long openedNanos = System.nanoTime();
   private @Nullable SslHandler encryption;
 
   /// The certificates and revocations against which the client was last checked.
@@ -72,12 +83,22 @@ final class Connection extends ByteToMessageDecoder {
   /// Whether the HTTP/2 handshake is delayed until [#resume].
   private boolean handshakeDelayed;
 
+  /// Whether the client has authenticated in time, so that it is neither evicted nor timed out.
+  private boolean established;
+
+  private boolean timedOutOnce;
+  private int calls;
   private boolean retired;
   private boolean flushScheduled;
 
   Connection(Port port, Channel channel) {
+    super(
+        channel,
+        ClientMemory.current(),
+        ClientMemory.Use.SESSIONS,
+        CONNECTION_BYTES,
+        port.tls() != null);
     this.port = port;
-    this.channel = channel;
     boolean local = port.options().security() == EtcdOptions.Security.INSECURE;
     this.caller =
         new Caller(
@@ -85,83 +106,135 @@ final class Connection extends ByteToMessageDecoder {
             null,
             Objects.requireNonNullElse(
                 (InetSocketAddress) channel.remoteAddress(), UNKNOWN_ADDRESS));
-    this.memory = new ConnectionMemory(port.tls() != null, () -> port.later(this::close));
-    var _ = channel.closeFuture().addListener(_ -> memory.close());
   }
 
-  /// Tries to reserve memory for the connection. If that fails, its calls are rejected.
-  boolean tryReserve() {
-    return memory.tryOpen();
-  }
-
-  /// Sets up the channel's pipeline.
-  ///
-  /// @param tls the TLS configuration, or null for a plaintext connection
-  void open(@Nullable Tls tls) {
-    if (tls != null) {
-      refusal = new Status(Status.UNAUTHENTICATED, "dcore: the client presented no certificate");
-      encryption = Handshake.newHandler(tls, port.options());
-      channel.pipeline().addLast(port.pace().until(encryption.handshakeFuture()), encryption);
-    }
-    channel.pipeline().addLast(this, new CloseOnException());
-  }
-
+  /// A client beyond the connection limit is disconnected at once.
   @Override
-  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    if (in.readableBytes() < Integer.BYTES) {
+  protected void begin(boolean withinLimit) {
+    port.metrics().connections.incrementAndGet();
+    var _ = channel.closeFuture().addListener(_ -> onClosed());
+    if (!withinLimit) {
+      port.metrics().connectionsRefused.incrementAndGet();
+      var _ = channel.close();
       return;
     }
     Tls tls = port.tls();
     if (tls != null) {
-      check(tls);
+      refusal = new Status(Status.UNAUTHENTICATED, "dcore: the client presented no certificate");
+      encryption = Handshake.newHandler(tls, port.options());
+      channel.pipeline().addLast(port.connections.pace(this, encryption), encryption);
     }
-    if (in.getInt(in.readerIndex()) != HTTP2_START) {
-      HttpDecoderConfig limits =
-          new HttpDecoderConfig().setMaxHeaderSize(Exchange.HEADER_BYTES_MAX);
-      ctx.pipeline()
-          .addAfter(ctx.name(), null, new Http1Calls(this))
-          .addAfter(ctx.name(), null, new HttpServerExpectContinueHandler())
-          .addAfter(ctx.name(), null, new HttpServerCodec(limits));
-      protocolKnown = true;
-      ctx.pipeline().remove(this);
-    } else if (port.isCatchingUp() && refusal == null) {
-      // This node's replica is still catching up. Withhold the SETTINGS frame, so that the
-      // handshake does not complete and a gRPC client uses its other endpoints meanwhile.
-      handshakeDelayed = true;
-      channel.config().setAutoRead(false);
-    } else {
-      startHttp2(ctx);
-    }
+    channel.pipeline().addLast(new ProtocolDetector(), this);
+    startTimeout(HANDSHAKE_TIMEOUT);
   }
 
-  private void startHttp2(ChannelHandlerContext ctx) {
-    Http2Calls calls = new Http2Calls(this);
-    http2 = calls;
-    if (encryption == null) { // TLS gathers small writes into its records.
-      ctx.pipeline().addFirst(new WriteCoalescer());
-    }
-    ctx.pipeline().addAfter(ctx.name(), null, calls.handler());
-    if (retired) {
-      calls.goAway();
-    }
-    protocolKnown = true;
-    ctx.pipeline().remove(this);
+  private void onClosed() {
+    port.connections.onClosed(this);
+    port.metrics().connections.decrementAndGet();
   }
 
-  /// Keeps the superclass from reading more bytes while the handshake is delayed.
+  /// An idle connection is one whose client has yet to authenticate, so it counts as new.
   @Override
-  public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-    if (!handshakeDelayed) {
-      super.channelReadComplete(ctx);
+  protected boolean isUsed() {
+    return false;
+  }
+
+  @Override
+  protected void onEvicted() {
+    port.metrics().connectionsRefused.incrementAndGet();
+  }
+
+  /// Disconnects a client that has not authenticated in time. A client that has completed its
+  /// handshake may already have its first call in flight. It is therefore first asked to reconnect,
+  /// and is disconnected only after a second timeout.
+  @Override
+  protected void onTimeout() {
+    if (isAdmitted() && !timedOutOnce) {
+      timedOutOnce = true;
+      startTimeout(HANDSHAKE_TIMEOUT);
+      retire();
+    } else {
+      close();
     }
+  }
+
+  /// Called whenever [#isAuthenticated] may have become true.
+  private void checkEstablished() {
+    if (!established && isAuthenticated()) {
+      established = true;
+      cancelTimeout();
+      port.connections.onBusy(this);
+    }
+  }
+
+  /// Tells HTTP/2 from HTTP/1.1 by the first bytes, and replaces itself with that protocol's
+  /// handlers.
+  private final class ProtocolDetector extends ByteToMessageDecoder {
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+      if (in.readableBytes() < Integer.BYTES) {
+        return;
+      }
+      Tls tls = port.tls();
+      if (tls != null) {
+        check(tls);
+      }
+      if (in.getInt(in.readerIndex()) != HTTP2_START) {
+        startHttp1(ctx);
+      } else if (port.isCatchingUp() && refusal == null) {
+        // This node's replica is still catching up. Withhold the SETTINGS frame, so that the
+        // handshake does not complete and a gRPC client uses its other endpoints meanwhile.
+        handshakeDelayed = true;
+        channel.config().setAutoRead(false);
+      } else {
+        startHttp2(ctx);
+      }
+    }
+
+    /// Keeps the superclass from reading more bytes while the handshake is delayed.
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+      if (!handshakeDelayed) {
+        super.channelReadComplete(ctx);
+      }
+    }
+  }
+
+  private void startHttp1(ChannelHandlerContext detector) {
+    HttpDecoderConfig limits = new HttpDecoderConfig().setMaxHeaderSize(Exchange.HEADER_BYTES_MAX);
+    channel
+        .pipeline()
+        .addAfter(detector.name(), null, new Http1Calls(this))
+        .addAfter(detector.name(), null, new HttpServerExpectContinueHandler())
+        .addAfter(detector.name(), null, new HttpServerCodec(limits));
+    onProtocolKnown(detector);
+  }
+
+  private void startHttp2(ChannelHandlerContext detector) {
+    Http2Calls streams = new Http2Calls(this);
+    http2 = streams;
+    if (encryption == null) { // TLS gathers small writes into its records.
+      channel.pipeline().addFirst(new WriteCoalescer());
+    }
+    channel.pipeline().addAfter(detector.name(), null, streams.handler());
+    if (retired) {
+      streams.goAway();
+    }
+    onProtocolKnown(detector);
+  }
+
+  private void onProtocolKnown(ChannelHandlerContext detector) {
+    protocolKnown = true;
+    checkEstablished();
+    channel.pipeline().remove(detector.handler());
   }
 
   /// Continues a delayed handshake, now that the node's replica has caught up.
   void resume() {
-    ChannelHandlerContext ctx = channel.pipeline().context(this);
-    if (handshakeDelayed && ctx != null) {
+    ChannelHandlerContext detector = channel.pipeline().context(ProtocolDetector.class);
+    if (handshakeDelayed && detector != null) {
       handshakeDelayed = false;
-      startHttp2(ctx);
+      startHttp2(detector);
       channel.config().setAutoRead(true);
       flushSoon();
     }
@@ -243,7 +316,7 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   boolean isAdmitted() {
-    return protocolKnown && refusal == null && memory.isOpen();
+    return protocolKnown && refusal == null && memory().isOpen();
   }
 
   /// Returns whether the client has been admitted, and has either authenticated or does not need
@@ -260,6 +333,7 @@ final class Connection extends ByteToMessageDecoder {
   /// on the connection must still authenticate themselves.
   void onAuthenticated() {
     authenticated = true;
+    checkEstablished();
   }
 
   /// Returns the cached identity for this token, or null. The cache entry expires after a minute,
@@ -277,20 +351,8 @@ final class Connection extends ByteToMessageDecoder {
     cachedIdentity = new CachedIdentity(JsonEncoding.bytes(token), identity, System.nanoTime());
   }
 
-  long openedNanos() {
-    return openedNanos;
-  }
-
   Port port() {
     return port;
-  }
-
-  ConnectionMemory memory() {
-    return memory;
-  }
-
-  Channel channel() {
-    return channel;
   }
 
   /// Begins to serve a request.
@@ -300,20 +362,35 @@ final class Connection extends ByteToMessageDecoder {
     if (refusal != null) {
       return port.begin(exchange, refusal);
     }
-    if (!memory.tryBeginCall()) {
+    if (!tryBeginCall()) {
       // Serve liveness probes even if no memory can be reserved. Otherwise an overloaded but
       // healthy agent would fail them and be restarted. Only HTTP/1.1 is exempt, because it allows
       // one call at a time per connection, which bounds the extra memory.
       boolean exempt = http2 == null && HealthProbe.isLiveness(exchange.path());
-      return port.begin(exchange, exempt ? null : ConnectionMemory.EXHAUSTED);
+      return port.begin(exchange, exempt ? null : NO_MEMORY);
     }
     Call call = port.begin(exchange, null);
     if (call == null) {
-      memory.endCall();
+      endCall();
     } else {
-      call.whenClosed(memory::endCall);
+      call.whenClosed(this::endCall);
     }
     return call;
+  }
+
+  /// Reserves the memory for one more call.
+  boolean tryBeginCall() {
+    boolean open = memory().isOpen() || memory().tryOpen();
+    boolean fits = open && (calls < CALLS_INCLUDED || memory().tryAdd(CALL_BYTES));
+    calls += fits ? 1 : 0;
+    checkEstablished();
+    return fits;
+  }
+
+  void endCall() {
+    if (--calls >= CALLS_INCLUDED) {
+      memory().release(CALL_BYTES);
+    }
   }
 
   /// Schedules a flush behind the tasks that are already queued on the event loop. Those tasks
@@ -330,20 +407,11 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /// Closes at once, without waiting for calls or for unsent bytes.
-  void close() {
+  @Override
+  public void close() {
     ChannelHandlerContext first = channel.pipeline().firstContext();
     if (first != null) {
       var _ = first.close();
-    }
-  }
-
-  /// The last handler of the pipeline, which closes the connection on an exception.
-  private final class CloseOnException extends ChannelInboundHandlerAdapter {
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      LoopThread.escalate(cause);
-      LOG.debug("closing the connection of {}: {}", channel.remoteAddress(), cause.toString());
-      Connection.this.close();
     }
   }
 }

@@ -72,7 +72,7 @@ final class Http2Exchange implements Exchange {
     Method sheddable = connection.isAuthenticated() ? routes().sheddable(this) : null;
     if (sheddable == null || admits()) {
       beginCall();
-    } else if (LockReleases.mayCarry(sheddable) && connection.memory().tryBeginCall()) {
+    } else if (LockReleases.mayCarry(sheddable) && connection.tryBeginCall()) {
       awaitsBody = sheddable;
     } else {
       shed(sheddable);
@@ -116,7 +116,7 @@ final class Http2Exchange implements Exchange {
 
   private void stopAwaitingBody() {
     awaitsBody = null;
-    connection.memory().endCall();
+    connection.endCall();
   }
 
   /// Passes request data on to the call.

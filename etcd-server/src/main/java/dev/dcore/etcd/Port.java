@@ -1,13 +1,13 @@
 package dev.dcore.etcd;
 
+import dev.dcore.io.http.server.ConnectionTable;
 import dev.dcore.io.identity.Tls;
-import dev.dcore.io.transport.HandshakePace;
+import dev.dcore.io.platform.NettyListener;
 import dev.dcore.io.transport.LoopThread;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.node.audit.AuditLog;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
@@ -40,9 +40,6 @@ final class Port {
         new Limits(Runtime.getRuntime().maxMemory() / 8, 8_192, 65_536, Duration.ofSeconds(1));
   }
 
-  /// The time that a client has to complete its handshake, send its first bytes and authenticate.
-  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
-
   /// Streams that require a leader are ended after this many sweeps without a leader. The store
   /// itself waits a second before it reports a lost leader, so streams survive an ordinary
   /// election.
@@ -60,8 +57,17 @@ final class Port {
   private static final WriteBufferWaterMark UNSENT_BYTES =
       new WriteBufferWaterMark(128 << 10, 256 << 10);
 
+  /// While the port drains, short waits and streams get this long to finish. The port also stays
+  /// open this long after the last call. That gives HTTP/1.1 clients time to receive `Connection:
+  /// close`, and all clients time to disconnect.
+  private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final Duration DRAIN_PERIOD = Duration.ofMillis(20);
+
+  /// A connection counts as idle until its client has authenticated.
+  final ConnectionTable<Connection> connections;
+
   private final LoopThread thread;
-  private final HandshakePace pace;
   private final Limits limits;
   private final Budget budget;
 
@@ -69,11 +75,10 @@ final class Port {
   /// wait for [#budget], so counting them there could deadlock.
   private final Budget changesBudget;
 
-  private final Channel server;
+  private final NettyListener listener;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
-  // The open connections. Only the event loop accesses them.
-  private final Set<Connection> connections = new LinkedHashSet<>();
+  // Only the event loop accesses these.
   private final Set<Call> calls = new LinkedHashSet<>();
   private @Nullable Routes routes;
   private @Nullable Supplier<Tls> certificates;
@@ -89,25 +94,21 @@ final class Port {
     this.budget = new Budget(limits.bytesMax(), this::later);
     this.changesBudget = new Budget(limits.bytesMax(), this::later);
     this.thread = LoopThread.start("etcd");
-    this.pace = HandshakePace.ofClients(thread.loop());
+    this.connections = new ConnectionTable<>(limits.connectionsMax(), WITHOUT_MEMORY_MAX);
     // Use one arena with 1 MiB chunks. Netty's default pool holds far more than one thread needs.
     ByteBufAllocator allocator = new PooledByteBufAllocator(true, 1, 1, 8 << 10, 7, 256, 64, true);
-    try {
-      server =
-          LoopThread.bound(
-              thread
-                  .server(allocator, this::onAccepted)
-                  .childOption(ChannelOption.SO_KEEPALIVE, true)
-                  .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
-                  .bind(address));
-    } catch (IOException e) {
-      thread.stop();
-      throw e;
-    }
+    this.listener =
+        NettyListener.bind(
+            thread,
+            thread
+                .server(allocator, channel -> connections.admit(new Connection(this, channel)))
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES),
+            address);
   }
 
   InetSocketAddress address() {
-    return (InetSocketAddress) server.localAddress();
+    return listener.address();
   }
 
   /// Begins to accept clients. Thread-safe.
@@ -119,7 +120,7 @@ final class Port {
           routes = newRoutes;
           options = newOptions;
           certificates = tls;
-          server.config().setAutoRead(true);
+          listener.accept();
           thread.after(limits.sweepPeriod(), this::sweep);
           var _ = newRoutes.service().caughtUp().thenRun(() -> later(this::onCaughtUp));
         });
@@ -131,15 +132,11 @@ final class Port {
 
   private void onCaughtUp() {
     catchingUp = false;
-    List.copyOf(connections).forEach(Connection::resume);
+    connections.all().forEach(Connection::resume);
   }
 
   boolean isCatchingUp() {
     return catchingUp;
-  }
-
-  HandshakePace pace() {
-    return pace;
   }
 
   /// Runs a task on the loop after a delay.
@@ -177,36 +174,6 @@ final class Port {
     return certificates == null ? null : certificates.get();
   }
 
-  private void onAccepted(Channel channel) {
-    Connection connection = new Connection(this, channel);
-    if (connections.size() >= limits.connectionsMax()
-        || (!connection.tryReserve() && countUnauthenticated() >= WITHOUT_MEMORY_MAX)) {
-      metrics().connectionsRefused.incrementAndGet();
-      // Evict the oldest unauthenticated connection, so that such clients cannot lock others out.
-      Connection oldest =
-          connections.stream().filter(each -> !each.isAuthenticated()).findFirst().orElse(null);
-      if (oldest == null) {
-        var _ = channel.close();
-        return;
-      }
-      connections.remove(oldest);
-      oldest.close();
-    }
-    connections.add(connection);
-    metrics().connections.incrementAndGet();
-    var _ = channel.closeFuture().addListener(_ -> onClosed(connection));
-    connection.open(tls());
-  }
-
-  private void onClosed(Connection connection) {
-    connections.remove(connection);
-    metrics().connections.decrementAndGet();
-  }
-
-  private long countUnauthenticated() {
-    return connections.stream().filter(each -> !each.isAuthenticated()).count();
-  }
-
   /// Begins to serve a request on behalf of [Connection#begin]. Returns the new call, or null if
   /// the request has already been answered.
   ///
@@ -234,14 +201,9 @@ final class Port {
     // Reschedule first, so that an exception cannot stop the certificate checks.
     thread.after(limits.sweepPeriod(), this::sweep);
     Tls tls = tls();
-    Instant now = Instant.now();
-    for (Connection each : List.copyOf(connections)) {
-      if (!each.isAuthenticated()) {
-        enforceHandshakeTimeout(each);
-      }
-      if (tls != null) {
-        each.recheck(tls, now);
-      }
+    if (tls != null) {
+      Instant now = Instant.now();
+      connections.all().forEach(each -> each.recheck(tls, now));
     }
     checkDraining();
     leaderlessSweeps = routes().service().hasLeader() ? 0 : leaderlessSweeps + 1;
@@ -256,19 +218,6 @@ final class Port {
     }
   }
 
-  /// Disconnects a client that has not authenticated in time. A client that has completed its
-  /// handshake may already have its first call in flight. It is therefore first asked to reconnect,
-  /// and is disconnected only after a second timeout.
-  private static void enforceHandshakeTimeout(Connection connection) {
-    long elapsedTimeouts =
-        (System.nanoTime() - connection.openedNanos()) / HANDSHAKE_TIMEOUT.toNanos();
-    if (elapsedTimeouts > (connection.isAdmitted() ? 1 : 0)) {
-      connection.close();
-    } else if (elapsedTimeouts > 0) {
-      connection.retire();
-    }
-  }
-
   /// When the node starts draining, asks each client once to reconnect, so that a load balancer can
   /// move the client. The port keeps serving, because it may be a client's only endpoint and the
   /// drain may be cancelled.
@@ -276,14 +225,20 @@ final class Port {
     boolean wasDraining = draining;
     draining = routes().readiness().isDraining();
     if (draining && !wasDraining) {
-      connections.stream().filter(Connection::isAdmitted).toList().forEach(Connection::retire);
+      connections.all().stream().filter(Connection::isAdmitted).forEach(Connection::retire);
     }
   }
 
-  /// Runs a [GracefulStop] and waits for it. An interrupt ends the remaining calls. Thread-safe.
+  /// Moves the clients to other members before the node stops, and waits for that. An interrupt
+  /// ends the remaining calls. Thread-safe.
+  ///
+  /// Rejecting a call would make it fail for good, because etcd's Go client never retries a write
+  /// that a server may have received, whatever the error. Instead, clients are [asked to
+  /// reconnect][Connection#retire], and every call that still arrives is served. Only calls that
+  /// could last forever are cut short: streams, and waits for locks and elections.
   void stopGracefully() throws InterruptedException {
     // Unbind first, so that a client that is asked to reconnect cannot return to this member.
-    later(() -> thread.unbind(server, this::beginStop));
+    later(() -> thread.unbind(listener.server(), this::beginStop));
     try {
       stopped.await();
     } finally {
@@ -293,7 +248,32 @@ final class Port {
 
   private void beginStop() {
     stopping = true;
-    new GracefulStop(this, routes().service(), connections, calls).run();
+    long now = System.nanoTime();
+    drain(now, now);
+  }
+
+  /// Runs one round of a graceful stop, and reschedules itself until the port can stop.
+  private void drain(long startNanos, long lastBusyNanos) {
+    long now = System.nanoTime();
+    boolean graceExpired = now - startNanos >= GRACE_NANOS;
+    // Send the HTTP/2 GOAWAY before ending any streams, so that a client does not reopen its stream
+    // on the same connection.
+    connections.all().forEach(Connection::retire);
+    List.copyOf(calls).forEach(each -> each.onStopping(graceExpired));
+    if (graceExpired) {
+      routes().service().endWaits();
+    }
+    // The port is busy while a call is running or has unsent responses, or while a client has not
+    // yet confirmed the GOAWAY.
+    List<Connection> open = connections.all();
+    boolean busy =
+        !calls.stream().allMatch(Call::isSettled)
+            || open.stream().anyMatch(Connection::awaitsConfirmation);
+    if (open.isEmpty() || (!busy && now - lastBusyNanos >= GRACE_NANOS)) {
+      stop();
+    } else {
+      thread.after(DRAIN_PERIOD, () -> drain(startNanos, busy ? now : lastBusyNanos));
+    }
   }
 
   /// Ends all calls and closes all connections, without waiting. Thread-safe.
@@ -301,11 +281,11 @@ final class Port {
     stopped.countDown();
     later(
         () -> {
-          var _ = server.close();
+          var _ = listener.server().close();
           for (Call each : List.copyOf(calls)) {
             each.onStop();
           }
-          for (Connection each : List.copyOf(connections)) {
+          for (Connection each : connections.all()) {
             each.channel().flush();
             each.close();
           }
@@ -316,6 +296,6 @@ final class Port {
   /// Like [#stop], but waits until the port is free. Must not be called on the loop.
   void close() {
     stop();
-    thread.stopAndWait();
+    listener.stop();
   }
 }

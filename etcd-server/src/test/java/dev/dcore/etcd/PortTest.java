@@ -238,6 +238,20 @@ class PortTest {
   }
 
   @Test
+  void onlyAConnectionThatStaysSilentTimesOut() throws Exception {
+    try (EtcdDoor server = open(new Port.Limits(2 << 20, 10, 10, NEVER));
+        PlainSocket served = new PlainSocket(server.endpoint())) {
+      assertTrue(get(served, "/livez", "ok\n").contains(" 200 "));
+      try (PlainSocket silent = new PlainSocket(server.endpoint())) {
+        assertEquals("", silent.readThrough("anything"));
+      }
+
+      String later = get(served, "/livez", "ok\n");
+      assertTrue(later.contains(" 200 ") && !later.contains("connection: close"), later);
+    }
+  }
+
+  @Test
   void clientsThatRequireALeaderLearnThatThereIsNone() throws Exception {
     String none = "UNAVAILABLE etcdserver: no leader";
     try (EtcdDoor server = open(new Port.Limits(2 << 20, 10, 10, OFTEN));

@@ -1,5 +1,7 @@
 package dev.dcore.io.http;
 
+import dev.dcore.io.http.server.ClientConnection;
+import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.transport.LoopThread;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -7,9 +9,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpContent;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -44,11 +47,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `ENDING` is a lingering close: input is discarded until the client closes its side. Closing
 /// earlier would reset the connection, and the client would lose the response.
-final class Connection extends ChannelInboundHandlerAdapter {
+final class Connection extends ClientConnection {
   /// The longest request line. It fits a percent-encoded value of about 100 KB.
   static final int LINE_BYTES_MAX = 384 << 10;
 
   static final int HEADER_BYTES_MAX = 16 << 10;
+
+  /// Estimated memory per connection: the socket, its decoder, a request's thread and small
+  /// buffers.
+  private static final long CONNECTION_BYTES = 16 << 10;
+
+  /// URLs up to this length are not charged separately, because [#CONNECTION_BYTES] covers them.
+  private static final int SHORT_URL_CHARS = 1 << 10;
+
+  /// Bytes charged per character of a longer URL. The URL is held several times: in the decoder's
+  /// buffer, as a string, and as parsed parameters.
+  private static final int URL_COPIES = 4;
+
+  /// The first byte of a TLS handshake. A plain request begins with a letter.
+  private static final int TLS_HANDSHAKE = 22;
 
   private enum State {
     WAITING,
@@ -62,8 +79,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
       int bytesMax, ByteArrayOutputStream bytes, CompletableFuture<byte[]> result) {}
 
   private final HttpPort port;
-  private final Channel channel;
-  private final ConnectionMemory memory;
   private final Deque<HttpObject> pendingInput = new ArrayDeque<>();
   private final ProbingEncoder encoder = new ProbingEncoder();
   private final long openedNanos = System.nanoTime();
@@ -81,24 +96,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable Runnable onDisconnect;
   private boolean halfCloseCancels;
   private boolean inputClosed;
-  private @Nullable Future<?> timeout;
+
+  /// The length of the longest URL for which memory is reserved.
+  private volatile int urlChars = SHORT_URL_CHARS;
 
   /// When request body data last arrived. The stall timer checks this field when it fires, which is
   /// cheaper than resetting the timer for each part.
   private long progressNanos = openedNanos;
 
   Connection(HttpPort port, Channel channel) {
+    super(
+        channel,
+        port.memory,
+        ClientMemory.Use.CONNECTIONS,
+        CONNECTION_BYTES,
+        port.engines() != null);
     this.port = port;
-    this.channel = channel;
-    this.memory = new ConnectionMemory(port.memory(), port.engines() != null, this::close);
   }
 
-  ConnectionMemory memory() {
-    return memory;
-  }
-
-  Channel channel() {
-    return channel;
+  /// Reserves memory for a URL, if it is the longest so far. Called on the request's thread.
+  boolean tryHoldUrl(int chars) {
+    boolean fits = chars <= urlChars || memory().tryAdd((long) URL_COPIES * (chars - urlChars));
+    urlChars = fits ? Math.max(urlChars, chars) : urlChars;
+    return fits;
   }
 
   /// Returns the time since the connection was opened. May be called on any thread.
@@ -106,13 +126,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return System.nanoTime() - openedNanos;
   }
 
-  /// Sets up the pipeline.
-  ///
-  /// @param admitted false if the server is at its connection limit; the client then gets a 503
-  void begin(boolean admitted) {
+  /// A client beyond the connection limit gets a 503.
+  @Override
+  protected void begin(boolean withinLimit) {
     Supplier<SSLEngine> engines = port.engines();
     if (engines != null) {
-      channel.pipeline().addLast(new TlsOrPlain(engines, port.handshakes()));
+      channel.pipeline().addLast(new TlsOrPlain(engines));
     }
     channel
         .pipeline()
@@ -135,9 +154,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             })
         .addLast(encoder)
         .addLast(this);
-    port.onIdle(this);
-    if (admitted) {
-      closeAfter(port.limits().requestWait());
+    if (withinLimit) {
+      startTimeout(port.limits.requestWait());
     } else {
       state = State.ENDING;
       Answer refusal = port.handler().refusal(503, port.connectionLimitMessage());
@@ -151,8 +169,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Whether at least one request has arrived.
-  boolean isUsed() {
+  @Override
+  protected boolean isUsed() {
     return receivedRequest;
   }
 
@@ -168,16 +186,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         || (state == State.WAITING && (!receivedRequest || hasPartialHead()));
   }
 
-  /// Closes the connection and releases its memory immediately. Netty reports the close only later,
-  /// and until then the server would keep evicting other connections to free memory.
-  void evict() {
+  @Override
+  protected void onEvicted() {
     releaseHead();
-    memory.close();
-    close();
   }
 
-  /// Closes the connection. May be called on any thread.
-  void close() {
+  @Override
+  public void close() {
     var _ = channel.close();
   }
 
@@ -193,7 +208,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     pendingBody = new PendingBody(bytesMax, new ByteArrayOutputStream(), result);
-    closeAfter(port.limits().stallWait());
+    startTimeout(port.limits.stallWait());
     advance();
   }
 
@@ -201,7 +216,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void read(BodyParts bodyStream) {
     if (state == State.SERVING || state == State.STREAMING) {
       parts = bodyStream;
-      closeAfter(port.limits().stallWait());
+      startTimeout(port.limits.stallWait());
       advance();
     } else {
       bodyStream.abort();
@@ -223,7 +238,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void write(Object part, CompletableFuture<Boolean> written) {
     ChannelFuture writing = channel.writeAndFlush(part);
     if (!writing.isDone()) {
-      long nanos = port.limits().stallWait().toNanos();
+      long nanos = port.limits.stallWait().toNanos();
       Future<?> stall =
           channel.eventLoop().schedule(() -> written.complete(false), nanos, TimeUnit.NANOSECONDS);
       var _ = writing.addListener(_ -> stall.cancel(false));
@@ -317,8 +332,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     if (state == State.SERVING && keepAlive && bodyEnded && !inputClosed) {
       state = State.WAITING;
-      port.onIdle(this);
-      closeAfter(port.limits().idleWait());
+      port.connections.onIdle(this);
+      startTimeout(port.limits.idleWait());
       advance();
     } else if (channel.isActive()) {
       beginLingeringClose();
@@ -328,8 +343,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void beginLingeringClose() {
     state = State.ENDING;
-    port.onIdle(this);
-    closeAfter(port.limits().requestWait());
+    port.connections.onIdle(this);
+    startTimeout(port.limits.requestWait());
     if (inputClosed) {
       close();
       return;
@@ -421,11 +436,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     receivedRequest = true;
     encoder.expectAnswer();
     bodyEnded = head instanceof LastHttpContent;
-    port.onBusy(this);
+    port.connections.onBusy(this);
     cancelTimeout();
     boolean isUpkeep = port.handler().isUpkeep(head.uri());
     if (isUpkeep && port.handler().isProbe(head.uri())) {
-      port.handshakes().onProbe(channel);
+      port.connections.onProbe(this);
     }
     if (!port.run(new Exchange(port, this, head, port.isUsingProbeReserve()), isUpkeep)) {
       close();
@@ -483,9 +498,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    memory.close();
-    port.onClosed(this);
-    cancelTimeout();
+    port.connections.onClosed(this);
+    port.checkDrained();
     releaseHead();
     state = State.ENDING;
     pendingInput.forEach(ReferenceCountUtil::release);
@@ -504,36 +518,40 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    LoopThread.escalate(cause);
-    close();
-  }
-
-  private void closeAfter(Duration wait) {
-    cancelTimeout();
-    timeout = channel.eventLoop().schedule(this::onTimeout, wait.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  private void cancelTimeout() {
-    Future<?> running = timeout;
-    if (running != null) {
-      running.cancel(false);
-      timeout = null;
-    }
-  }
-
-  private void onTimeout() {
+  protected void onTimeout() {
     PendingBody body = pendingBody;
-    Duration left = port.limits().stallWait().minusNanos(System.nanoTime() - progressNanos);
+    Duration left = port.limits.stallWait().minusNanos(System.nanoTime() - progressNanos);
     if ((parts != null || body != null) && left.isPositive()) {
-      closeAfter(left);
+      startTimeout(left);
     } else if (parts != null) {
       endParts();
     } else if (body == null) {
       close();
     } else {
-      long seconds = port.limits().stallWait().toSeconds();
+      long seconds = port.limits.stallWait().toSeconds();
       refuse(body, new RequestRefused(408, "the request body stalled for " + seconds + " s"));
+    }
+  }
+
+  /// Adds a TLS handler if the client's first byte begins a handshake. The handshake counts towards
+  /// the timeout for the first request.
+  private final class TlsOrPlain extends ByteToMessageDecoder {
+    private final Supplier<SSLEngine> engines;
+
+    TlsOrPlain(Supplier<SSLEngine> engines) {
+      this.engines = engines;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+      if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE) {
+        SslHandler tls = new SslHandler(engines.get());
+        tls.setHandshakeTimeoutMillis(0);
+        ctx.pipeline()
+            .addAfter(ctx.name(), null, tls)
+            .addAfter(ctx.name(), null, port.connections.pace(Connection.this, tls));
+      }
+      ctx.pipeline().remove(this);
     }
   }
 }

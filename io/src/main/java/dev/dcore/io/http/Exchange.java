@@ -19,12 +19,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -44,6 +40,9 @@ final class Exchange implements Runnable {
   /// Maximum size of one socket write. The stall timeout applies to each write.
   static final int CHUNK_BYTES = 32 << 10;
 
+  /// Estimated additional memory for a stream, which holds a watch and a deeper thread stack.
+  private static final int STREAM_BYTES = 16 << 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
   final Connection connection;
@@ -58,7 +57,7 @@ final class Exchange implements Runnable {
   @Nullable Runnable rewind;
 
   /// A connection of at least this age is closed after this response.
-  private volatile long ageNanosMax = Long.MAX_VALUE;
+  volatile long ageNanosMax = Long.MAX_VALUE;
 
   /// The `Allow` header of an error response, or null.
   private @Nullable String allowHeader;
@@ -79,8 +78,8 @@ final class Exchange implements Runnable {
     this.port = port;
     this.connection = connection;
     this.head = head;
-    this.requestMemory = port.requestBudget().new Share();
-    this.responseMemory = port.responseBudget().new Holder(connection::close);
+    this.requestMemory = port.requestBudget.new Share();
+    this.responseMemory = port.responseBudget.new Holder(connection::close);
   }
 
   @Override
@@ -153,7 +152,7 @@ final class Exchange implements Runnable {
         default -> throw new RequestRefused(400, "this is not an HTTP/1.1 or HTTP/1.0 request");
       }
     }
-    if (!connection.memory().tryHoldUrl(head.uri().length())) {
+    if (!connection.tryHoldUrl(head.uri().length())) {
       throw new RequestRefused(503, ErrorCode.OVERLOADED, noMemoryMessage("such a long URL"));
     }
     if (head.protocolVersion().majorVersion() != 1) {
@@ -175,34 +174,11 @@ final class Exchange implements Runnable {
         && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(String.join(",", codings));
   }
 
-  @Nullable InetAddress client() {
-    return host(connection.channel().remoteAddress());
-  }
-
-  InetSocketAddress source() {
-    return (InetSocketAddress) connection.channel().remoteAddress();
-  }
-
-  InetSocketAddress server() {
-    return (InetSocketAddress) connection.channel().localAddress();
-  }
-
-  /// Whether the request is safe from eavesdropping, because it uses TLS or comes from this
-  /// machine.
-  boolean isPrivate() {
-    return connection.channel().pipeline().get(SslHandler.class) != null
-        || isHere(client(), host(connection.channel().localAddress()));
-  }
-
   /// Whether a client is on the server's own machine.
   ///
   /// @param server the connection's local address; a client with the same address is local
   static boolean isHere(@Nullable InetAddress client, @Nullable InetAddress server) {
     return client != null && (client.isLoopbackAddress() || client.equals(server));
-  }
-
-  static @Nullable InetAddress host(@Nullable SocketAddress address) {
-    return address instanceof InetSocketAddress socketAddress ? socketAddress.getAddress() : null;
   }
 
   byte[] body(int bytesMax) throws RequestRefused, IOException, InterruptedException {
@@ -235,12 +211,6 @@ final class Exchange implements Runnable {
     }
   }
 
-  BodyParts bodyParts() {
-    BodyParts parts = new BodyParts(connection);
-    port.later(() -> connection.read(parts));
-    return parts;
-  }
-
   /// Registers the cleanup action for an undelivered response. If `watchDisconnect` is true, also
   /// watches for a disconnect while the handler runs.
   void onAbandoned(boolean watchDisconnect, Runnable action) {
@@ -267,7 +237,7 @@ final class Exchange implements Runnable {
   /// Reserves this many bytes of memory for processing the request, and waits for them if
   /// necessary.
   void reserveMemory(long bytes) throws RequestRefused, InterruptedException {
-    if (!requestMemory.resize(bytes, port.limits().stallWait())) {
+    if (!requestMemory.resize(bytes, port.limits.stallWait())) {
       throw new RequestRefused(
           503, "too many large requests are in progress: try again, with fewer at a time");
     }
@@ -301,9 +271,10 @@ final class Exchange implements Runnable {
   }
 
   /// Tries to reserve memory for a streaming response. A `GET` stream is charged as a watch. Any
-  /// other stream carries a client's calls, and is charged as a session.
+  /// other stream carries a client's calls, and is charged as a session. Streams therefore cannot
+  /// use up the memory that ordinary requests need.
   private boolean tryStream() {
-    return connection.memory().tryStream(isGet() ? Use.WATCHES : Use.SESSIONS);
+    return connection.memory().tryMove(isGet() ? Use.WATCHES : Use.SESSIONS, STREAM_BYTES);
   }
 
   private boolean isGet() {
@@ -386,10 +357,6 @@ final class Exchange implements Runnable {
     return keepAlive;
   }
 
-  void limitConnectionAge(Duration age) {
-    ageNanosMax = age.toNanos();
-  }
-
   /// Whether to keep the connection alive after this response. False if the request's body was left
   /// unread.
   private boolean keepsAlive() {
@@ -446,7 +413,7 @@ final class Exchange implements Runnable {
       // Wait without a timeout, because the port's event loop already enforces one. A timed wait
       // here would wake two more threads for each write.
       if (!written.get()) {
-        long seconds = port.limits().stallWait().toSeconds();
+        long seconds = port.limits.stallWait().toSeconds();
         throw new IOException("the client read nothing for " + seconds + " s");
       }
     } catch (ExecutionException e) {

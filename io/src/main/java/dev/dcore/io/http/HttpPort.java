@@ -1,5 +1,6 @@
 package dev.dcore.io.http;
 
+import dev.dcore.io.http.server.ConnectionTable;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.platform.Tcp;
@@ -12,18 +13,13 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// An HTTP/1.1 and HTTP/1.0 server on one port, optionally with HTTPS on the same port. The port is
 /// bound first, and clients wait until [#serve(RequestHandler)] is called. Thread-safe.
 ///
-/// A connection is cheap until it sends a request. When the connection limit is reached, the oldest
-/// idle connections are closed, so short-lived or silent clients never lock others out. Some
-/// connections are reserved for [health probes][RequestHandler#isProbe]. Otherwise heavy traffic
-/// could make the probes fail, and a supervisor would restart the server.
+/// Its [ConnectionTable] closes idle connections to make room for new ones. Some connections are
+/// reserved for [health probes][RequestHandler#isProbe]. Otherwise heavy traffic could make the
+/// probes fail, and a supervisor would restart the server.
 @Internal
 public final class HttpPort implements AutoCloseable {
   /// The total memory for incomplete request heads (request line and headers): enough for ten of
@@ -47,8 +42,6 @@ public final class HttpPort implements AutoCloseable {
   private static final int RESERVE_DIVISOR = 32;
 
   /// Number of new connections that may wait for their first request even when memory is exhausted.
-  /// Without this allowance, each new connection would evict the previous one, which may be a
-  /// health probe.
   private static final int NEW_WITHOUT_MEMORY_MAX = 16;
 
   /// Unpooled, because traffic is light and a pool holds megabytes for each thread.
@@ -63,25 +56,22 @@ public final class HttpPort implements AutoCloseable {
     Tcp.Listener bind(Consumer<Channel> accepted) throws IOException;
   }
 
-  private final ClientMemory memory;
-  private final HttpLimits limits;
-  private final Room requestBudget;
-  private final ResponseBudget responseBudget;
+  final ClientMemory memory;
+  final HttpLimits limits;
+  final ConnectionTable<Connection> connections;
+
+  /// The memory budget for requests in progress.
+  final Room requestBudget;
+
+  final ResponseBudget responseBudget;
   private final ExecutorService executor;
   private final Tcp.Listener server;
-  private final ClientHandshakes handshakes = new ClientHandshakes();
 
   /// Separate threads, so that slow clients cannot delay the process's own renewals.
   private final Upkeep upkeep = new Upkeep(Platform.current());
 
   private volatile @Nullable RequestHandler handler;
   private volatile @Nullable Supplier<SSLEngine> engines;
-
-  // All open connections. Accessed only on the event loop.
-  private final Set<Connection> connections = new LinkedHashSet<>();
-
-  /// The connections that have no request in progress, oldest first.
-  private final Set<Connection> idle = new LinkedHashSet<>();
 
   private long partialHeadBytes;
 
@@ -107,7 +97,8 @@ public final class HttpPort implements AutoCloseable {
     this.requestBudget =
         new Room(limits.workBytesMax(), memory.claim(ClientMemory.Use.REQUESTS), REQUEST_COPIES);
     this.responseBudget = new ResponseBudget(limits, memory);
-    this.server = binder.bind(this::onAccepted);
+    this.connections = new ConnectionTable<>(limits.connectionsMax(), NEW_WITHOUT_MEMORY_MAX);
+    this.server = binder.bind(channel -> connections.admit(new Connection(this, channel)));
   }
 
   /// Binds the port.
@@ -145,7 +136,7 @@ public final class HttpPort implements AutoCloseable {
   @Override
   public void close() {
     boolean _ = server.unbind();
-    later(() -> List.copyOf(connections).forEach(Connection::close));
+    later(() -> connections.all().forEach(Connection::close));
     server.stop();
     executor.shutdownNow();
   }
@@ -170,26 +161,9 @@ public final class HttpPort implements AutoCloseable {
   /// Lets a graceful close proceed if no connection is owed a response any more.
   void checkDrained() {
     CountDownLatch latch = drained;
-    if (latch != null && connections.stream().noneMatch(Connection::awaitsResponse)) {
+    if (latch != null && connections.all().stream().noneMatch(Connection::awaitsResponse)) {
       latch.countDown();
     }
-  }
-
-  HttpLimits limits() {
-    return limits;
-  }
-
-  ClientMemory memory() {
-    return memory;
-  }
-
-  /// Returns the memory budget for requests in progress.
-  Room requestBudget() {
-    return requestBudget;
-  }
-
-  ResponseBudget responseBudget() {
-    return responseBudget;
   }
 
   RequestHandler handler() {
@@ -198,10 +172,6 @@ public final class HttpPort implements AutoCloseable {
 
   @Nullable Supplier<SSLEngine> engines() {
     return engines;
-  }
-
-  ClientHandshakes handshakes() {
-    return handshakes;
   }
 
   /// Runs the handling of one request on its own thread, or returns false if the port is closed.
@@ -224,49 +194,15 @@ public final class HttpPort implements AutoCloseable {
     return server.later(task);
   }
 
-  private void onAccepted(Channel channel) {
-    Connection connection = new Connection(this, channel);
-    while (isFull() && closeOldest(_ -> true)) {
-      // One eviction may not be enough. Rejected connections count until they close, so the count
-      // can be above the limit.
-    }
-    while (!connection.memory().tryOpen()
-        && closeOldest(each -> each.isUsed() || idle.size() >= NEW_WITHOUT_MEMORY_MAX)) {
-      // Keep evicting until there is memory for the new connection. Not every eviction frees any.
-    }
-    boolean withinLimit = !isFull();
-    connections.add(connection);
-    connection.begin(withinLimit); // Accept it even without memory: it may be a health probe.
-  }
-
-  private boolean isFull() {
-    return connections.size() >= limits.connectionsMax();
-  }
-
-  void onIdle(Connection connection) {
-    idle.remove(connection); // It becomes the newest.
-    idle.add(connection);
-  }
-
-  void onBusy(Connection connection) {
-    idle.remove(connection);
-  }
-
   /// Whether so many requests are in flight that they use connections reserved for probes.
   boolean isUsingProbeReserve() {
     int limit = limits.connectionsMax();
-    return connections.size() - idle.size() > limit - limit / RESERVE_DIVISOR;
+    return connections.busyCount() > limit - limit / RESERVE_DIVISOR;
   }
 
   /// The error message when the connection limit is reached.
   String connectionLimitMessage() {
     return "all " + limits.connectionsMax() + " connections are in use: close some of them";
-  }
-
-  void onClosed(Connection connection) {
-    connections.remove(connection);
-    idle.remove(connection);
-    checkDrained();
   }
 
   /// Accounts for the buffered bytes of incomplete request heads, and evicts other connections if
@@ -275,24 +211,8 @@ public final class HttpPort implements AutoCloseable {
     partialHeadBytes += moreBytes;
     while (moreBytes > 0
         && partialHeadBytes > PARTIAL_HEAD_BYTES_MAX
-        && closeOldest(each -> each != reader && each.hasPartialHead())) {
+        && connections.evictOldest(each -> each != reader && each.hasPartialHead())) {
       // Each iteration evicts one connection.
     }
-  }
-
-  /// Closes the oldest eligible idle connection.
-  ///
-  /// @return false if there is none
-  private boolean closeOldest(Predicate<Connection> eligible) {
-    for (Iterator<Connection> each = idle.iterator(); each.hasNext(); ) {
-      Connection oldest = each.next();
-      if (eligible.test(oldest)) {
-        each.remove();
-        connections.remove(oldest);
-        oldest.evict();
-        return true;
-      }
-    }
-    return false;
   }
 }

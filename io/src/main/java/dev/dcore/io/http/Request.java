@@ -3,6 +3,7 @@ package dev.dcore.io.http;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,11 +23,13 @@ public final class Request {
   private final HttpRequest head;
   private final Target target;
   private final Exchange exchange;
+  private final Connection connection;
 
   Request(HttpRequest head, Exchange exchange) throws RequestRefused {
     this.head = head;
     this.target = Target.parse(head.uri());
     this.exchange = exchange;
+    this.connection = exchange.connection;
   }
 
   /// Returns the HTTP method, such as `GET`.
@@ -46,23 +49,28 @@ public final class Request {
 
   /// Returns the client's address, or null if the client disconnected immediately.
   public @Nullable InetAddress client() {
-    return exchange.client();
+    return connection.client();
   }
 
   /// Returns the address and port from which the client connected.
   public InetSocketAddress source() {
-    return exchange.source();
+    return (InetSocketAddress) connection.channel().remoteAddress();
   }
 
   /// Returns the address at which this server accepted the connection.
   public InetSocketAddress server() {
-    return exchange.server();
+    return (InetSocketAddress) connection.channel().localAddress();
   }
 
   /// Returns whether the request is safe from eavesdropping, because it used TLS or came from this
   /// machine.
   public boolean isPrivate() {
-    return exchange.isPrivate();
+    return connection.channel().pipeline().get(SslHandler.class) != null
+        || Exchange.isHere(
+            client(),
+            connection.channel().localAddress() instanceof InetSocketAddress local
+                ? local.getAddress()
+                : null);
   }
 
   /// Adds `Connection: close` to the response if the connection is at least this old, so that the
@@ -71,7 +79,7 @@ public final class Request {
   /// @hidden
   @Internal
   public void limitConnectionAge(Duration age) {
-    exchange.limitConnectionAge(age);
+    exchange.ageNanosMax = age.toNanos();
   }
 
   /// Reads and returns the whole body.
@@ -89,7 +97,9 @@ public final class Request {
   /// @hidden
   @Internal
   public BodyParts bodyParts() {
-    return exchange.bodyParts();
+    BodyParts parts = new BodyParts(connection);
+    connection.later(() -> connection.read(parts));
+    return parts;
   }
 
   /// Reserves memory for building the response, and waits until that memory is available. Use it

@@ -63,57 +63,15 @@ final class SystemTcp implements Tcp {
   public Listener listen(
       String name, InetSocketAddress bind, ByteBufAllocator allocator, Consumer<Channel> accepted)
       throws IOException {
-    return NettyListener.bind(name, bind, allocator, accepted);
-  }
-
-  private record NettyListener(LoopThread thread, Channel server) implements Listener {
-    static Listener bind(
-        String name, InetSocketAddress bind, ByteBufAllocator allocator, Consumer<Channel> accepted)
-        throws IOException {
-      LoopThread thread = LoopThread.start(name);
-      try {
-        return new NettyListener(
-            thread,
-            LoopThread.bound(
-                thread
-                    .server(allocator, accepted)
-                    .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                    .childOption(ChannelOption.TCP_NODELAY, true)
-                    // A client that closes its sending side may still expect a response.
-                    .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                    .bind(bind)));
-      } catch (IOException e) {
-        thread.stop();
-        throw e;
-      }
-    }
-
-    @Override
-    public InetSocketAddress address() {
-      return (InetSocketAddress) server.localAddress();
-    }
-
-    @Override
-    public void accept() {
-      server.config().setAutoRead(true);
-    }
-
-    // Queues a task on the event loop. Returns false if the loop has stopped.
-    @Override
-    public boolean later(Runnable task) {
-      return thread.later(task);
-    }
-
-    @Override
-    public boolean unbind() {
-      boolean bound = server.isOpen();
-      server.close().awaitUninterruptibly();
-      return bound;
-    }
-
-    @Override
-    public void stop() {
-      thread.stopAndWait();
-    }
+    LoopThread thread = LoopThread.start(name);
+    return NettyListener.bind(
+        thread,
+        thread
+            .server(allocator, accepted)
+            .option(ChannelOption.SO_BACKLOG, Listener.BACKLOG)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            // A client that closes its sending side may still expect a response.
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true),
+        bind);
   }
 }
