@@ -5,6 +5,7 @@ import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.AccountChange;
 import dev.dcore.kernel.access.Accounts;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.etcd.EtcdService;
@@ -31,7 +32,7 @@ final class AuthCalls {
   /// Converts a request into a change to the users or roles. It is asynchronous because it may have
   /// to hash a password.
   interface ChangePreparer<Q> {
-    CompletableFuture<AccountChange> of(Q request) throws Status.Refusal;
+    CompletableFuture<AccountChange> of(Q request) throws EtcdFailed;
   }
 
   private final EtcdService service;
@@ -187,7 +188,7 @@ final class AuthCalls {
 
   /// A password's hash is ignored. If the request has nothing else, the user gets a random
   /// password, because an empty one would let anyone log in.
-  CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws Status.Refusal {
+  CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws EtcdFailed {
     boolean onlyHash = in.getPassword().isEmpty() && !in.getHashedPassword().isEmpty();
     if (onlyHash) {
       LOG.warn("A new etcd user's password hash is ignored: use etcdctl user passwd");
@@ -200,8 +201,7 @@ final class AuthCalls {
   }
 
   /// As in etcd, setting an empty password disables the user's password login.
-  CompletableFuture<AccountChange> changePassword(Wire.ChangePasswordRequest in)
-      throws Status.Refusal {
+  CompletableFuture<AccountChange> changePassword(Wire.ChangePasswordRequest in) throws EtcdFailed {
     requireUnhashed(in.getPassword(), in.getHashedPassword());
     String name = in.getName();
     String password = in.getPassword().isEmpty() ? UUID.randomUUID().toString() : in.getPassword();
@@ -235,9 +235,9 @@ final class AuthCalls {
     return accounts.user(name).map(Accounts.User::passwordHash).orElse(new byte[0]);
   }
 
-  private static void requireUnhashed(String password, String hash) throws Status.Refusal {
+  private static void requireUnhashed(String password, String hash) throws EtcdFailed {
     if (password.isEmpty() && !hash.isEmpty()) {
-      throw new Status.Refusal(Status.UNIMPLEMENTED, "dcore: send the password, not its hash");
+      throw Status.refusal(Code.UNIMPLEMENTED, "dcore: send the password, not its hash");
     }
   }
 
@@ -268,7 +268,7 @@ final class AuthCalls {
 
     @Override
     @SuppressWarnings("unchecked") // The method's requests are always parsed as Q.
-    public void onRequest(Message request) throws Status.Refusal {
+    public void onRequest(Message request) throws EtcdFailed {
       then(prepare.of((Q) request), change -> enqueue(request, change));
     }
 

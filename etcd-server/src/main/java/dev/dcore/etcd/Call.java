@@ -2,6 +2,8 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -125,7 +127,7 @@ final class Call {
 
   /// Called when the stream or its connection has closed.
   void onClosed() {
-    release(new Status(Status.CANCELED, "the client disconnected"));
+    release(new Status(Code.CANCELED, "the client disconnected"));
     port.forget(this);
     Runnable last = whenClosed;
     whenClosed = () -> {};
@@ -157,7 +159,7 @@ final class Call {
           return;
         }
       }
-    } catch (Status.Refusal | RuntimeException e) {
+    } catch (EtcdFailed | RuntimeException e) {
       finish(Status.of(e));
     }
   }
@@ -184,7 +186,7 @@ final class Call {
   private void onAdmitted(Message request, Method.Handler currentHandler) {
     try {
       currentHandler.onRequest(request);
-    } catch (Status.Refusal e) {
+    } catch (EtcdFailed e) {
       finish(Status.of(e));
     }
     onDecided();
@@ -198,14 +200,14 @@ final class Call {
     }
   }
 
-  private void onDrained(Method.Handler currentHandler) throws Status.Refusal {
+  private void onDrained(Method.Handler currentHandler) throws EtcdFailed {
     if (!input.isReadable()) {
       input = Unpooled.EMPTY_BUFFER;
     }
     setRequestBytes(input.readableBytes());
     exchange.setReading(true);
     if (inputEnded && kind != Method.Kind.BOTH_STREAM) {
-      throw new Status.Refusal(Status.INTERNAL, "grpc: the call has no request");
+      throw Status.refusal(Code.INTERNAL, "grpc: the call has no request");
     }
     if (inputEnded) {
       currentHandler.onLastRequest();

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.node.audit.Actor;
 import dev.dcore.node.audit.AuditEntry;
@@ -119,7 +120,7 @@ final class CallAudit {
     AuditEntry pending = watch.getCreated() ? pendingWatches.poll() : null;
     if (watch.getCanceled()) {
       for (EtcdError error : EtcdError.values()) {
-        if (watch.getCancelReason().endsWith(error.text()) && isRefusal(error.code().number())) {
+        if (watch.getCancelReason().endsWith(error.text()) && isRefusal(error.code())) {
           record(pending == null ? new AuditEntry("Watch", false) : pending, Status.of(error));
           return;
         }
@@ -132,13 +133,12 @@ final class CallAudit {
         finalStatus.equals(Status.LOG_IN_AGAIN)
             ? Status.of(EtcdError.INVALID_AUTH_TOKEN)
             : finalStatus;
-    int code = status.code();
     String operation = method.substring(method.lastIndexOf('/') + 1);
     boolean readOnly = READS.contains(operation);
-    if (!readOnly || isRefusal(code)) {
+    if (!readOnly || isRefusal(status.code())) {
       // The call changed nothing if no request arrived, or if it was a failed login.
       boolean mayHaveChanged =
-          !readOnly && request != null && (code == 0 || !operation.equals("Authenticate"));
+          !readOnly && request != null && (status.isOk() || !operation.equals("Authenticate"));
       AuditEntry entry =
           new AuditEntry(operation.isEmpty() ? "request" : operation, mayHaveChanged);
       if (request != null) {
@@ -147,7 +147,7 @@ final class CallAudit {
       if (revokesLease()) {
         entry.revokes(leaseKeys);
       }
-      if (code != 0 || entry.isNotable()) {
+      if (!status.isOk() || entry.isNotable()) {
         record(entry, status);
       }
     }
@@ -159,10 +159,10 @@ final class CallAudit {
 
   /// Whether a status code may mean that access was denied. This includes `INVALID_ARGUMENT`, which
   /// etcd returns for a missing user or a wrong password.
-  private static boolean isRefusal(int code) {
-    return code == Status.UNAUTHENTICATED
-        || code == Status.PERMISSION_DENIED
-        || code == Status.INVALID_ARGUMENT;
+  private static boolean isRefusal(Code code) {
+    return code == Code.UNAUTHENTICATED
+        || code == Code.PERMISSION_DENIED
+        || code == Code.INVALID_ARGUMENT;
   }
 
   private void record(AuditEntry entry, Status status) {
@@ -181,15 +181,15 @@ final class CallAudit {
 
   private ErrorCode result(Status status) {
     return switch (status.code()) {
-      case Status.UNAUTHENTICATED -> ErrorCode.UNAUTHENTICATED;
-      case Status.PERMISSION_DENIED -> ErrorCode.PERMISSION_DENIED;
-      case Status.INVALID_ARGUMENT ->
+      case UNAUTHENTICATED -> ErrorCode.UNAUTHENTICATED;
+      case PERMISSION_DENIED -> ErrorCode.PERMISSION_DENIED;
+      case INVALID_ARGUMENT ->
           method.endsWith("/Authenticate") ? ErrorCode.UNAUTHENTICATED : ErrorCode.INVALID_ARGUMENT;
-      case Status.NOT_FOUND -> ErrorCode.NOT_FOUND;
-      case Status.FAILED_PRECONDITION, Status.OUT_OF_RANGE -> ErrorCode.FAILED_PRECONDITION;
-      case Status.RESOURCE_EXHAUSTED ->
+      case NOT_FOUND -> ErrorCode.NOT_FOUND;
+      case FAILED_PRECONDITION, OUT_OF_RANGE -> ErrorCode.FAILED_PRECONDITION;
+      case RESOURCE_EXHAUSTED ->
           status.error() == EtcdError.NO_SPACE ? ErrorCode.STORE_FULL : ErrorCode.LIMIT_EXCEEDED;
-      case Status.UNIMPLEMENTED -> ErrorCode.UNSUPPORTED;
+      case UNIMPLEMENTED -> ErrorCode.UNSUPPORTED;
       default -> request == null ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE;
     };
   }

@@ -1,5 +1,7 @@
 package dev.dcore.etcd;
 
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import java.util.concurrent.TimeUnit;
 
 /// The options that a client sets for a call in its HTTP headers.
@@ -16,22 +18,22 @@ record CallOptions(boolean requiresLeader, long timeoutNanos, String token) {
   /// gRPC allows a timeout only eight digits, but etcd's JSON gateway accepts more.
   private static final int TIMEOUT_DIGITS_MAX = 18;
 
-  static CallOptions ofGrpc(Exchange exchange) throws Status.Refusal {
-    return of(exchange, "hasleader", Status.INTERNAL);
+  static CallOptions ofGrpc(Exchange exchange) throws EtcdFailed {
+    return of(exchange, "hasleader", Code.INTERNAL);
   }
 
-  static CallOptions ofGateway(Exchange exchange) throws Status.Refusal {
-    return of(exchange, "grpc-metadata-hasleader", Status.INVALID_ARGUMENT);
+  static CallOptions ofGateway(Exchange exchange) throws EtcdFailed {
+    return of(exchange, "grpc-metadata-hasleader", Code.INVALID_ARGUMENT);
   }
 
   /// Parses the options from the request headers.
   ///
   /// @param badTimeoutCode the gRPC status code to fail with if the timeout cannot be parsed
-  private static CallOptions of(Exchange exchange, String leaderHeader, int badTimeoutCode)
-      throws Status.Refusal {
+  private static CallOptions of(Exchange exchange, String leaderHeader, Code badTimeoutCode)
+      throws EtcdFailed {
     long timeoutNanos = timeoutNanos(exchange);
     if (timeoutNanos < 0) {
-      throw new Status.Refusal(
+      throw Status.refusal(
           badTimeoutCode,
           "invalid grpc-timeout: give a whole number and one of the units H, M, S, m, u and n, as in 5S");
     }

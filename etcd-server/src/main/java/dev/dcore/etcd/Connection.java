@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import dev.dcore.io.http.server.ClientConnection;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.platform.ClientMemory;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.node.security.CredentialExpiries;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -44,7 +45,7 @@ final class Connection extends ClientConnection {
 
   private static final Status NO_MEMORY =
       new Status(
-          Status.RESOURCE_EXHAUSTED,
+          Code.RESOURCE_EXHAUSTED,
           "dcore: there is no memory for another connection or call: " + ClientMemory.ADVICE);
 
   /// The bytes `PRI `. The HTTP/2 preface starts with them, and no HTTP/1.1 request does.
@@ -120,7 +121,7 @@ final class Connection extends ClientConnection {
     }
     Tls tls = port.tls();
     if (tls != null) {
-      refusal = new Status(Status.UNAUTHENTICATED, "dcore: the client presented no certificate");
+      refusal = new Status(Code.UNAUTHENTICATED, "dcore: the client presented no certificate");
       encryption = Handshake.newHandler(tls, port.options());
       channel.pipeline().addLast(port.connections.pace(this, encryption), encryption);
     }
@@ -287,7 +288,7 @@ final class Connection extends ClientConnection {
       }
       refusal = null;
     } catch (CertificateException | SSLPeerUnverifiedException e) {
-      refusal = new Status(Status.UNAUTHENTICATED, "dcore: " + e.getMessage());
+      refusal = new Status(Code.UNAUTHENTICATED, "dcore: " + e.getMessage());
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -31,7 +32,7 @@ interface Encoding {
   ///
   /// @param ended whether the client has sent everything
   /// @return null if no complete request has arrived
-  @Nullable Message read(ByteBuf input, boolean ended) throws Status.Refusal;
+  @Nullable Message read(ByteBuf input, boolean ended) throws EtcdFailed;
 
   /// Returns the maximum size of a response in this encoding. The store applies a separate limit.
   default long responseBytesMax(Budget budget) {

@@ -1,5 +1,6 @@
 package dev.dcore.etcd;
 
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.node.etcd.EtcdMembers.Figures;
 import dev.dcore.node.etcd.EtcdService;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -12,6 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// Label values are method names from [Methods] or status codes, never text from a client. The
 /// server's event loop updates the metrics, and any thread may read them.
 final class EtcdMetrics {
-  /// gRPC's status codes by number, as Go spells them.
-  private static final List<String> CODES =
-      List.of(
-          ("OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists"
-                  + " PermissionDenied ResourceExhausted FailedPrecondition Aborted OutOfRange"
-                  + " Unimplemented Internal Unavailable DataLoss Unauthenticated")
-              .split(" ", -1));
-
   /// etcd's latency buckets, plus two smaller ones.
   private static final Duration[] BUCKETS =
       LongStream.of(
@@ -236,7 +230,7 @@ final class EtcdMetrics {
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong responses = new AtomicLong();
-    private final Map<Integer, AtomicLong> handled = new HashMap<>();
+    private final Map<Code, AtomicLong> handled = new EnumMap<>(Code.class);
     private final Tags tags;
     private final List<Timer> latencies = new CopyOnWriteArrayList<>();
     private final boolean isWatchMethod;
@@ -278,7 +272,7 @@ final class EtcdMetrics {
     /// Counts a call that was refused unread. It has no latency.
     void onShed() {
       started.incrementAndGet();
-      countEnd(Status.RESOURCE_EXHAUSTED);
+      countEnd(Code.RESOURCE_EXHAUSTED);
     }
 
     void onRequest(int bytes) {
@@ -291,7 +285,7 @@ final class EtcdMetrics {
       bytesSent.addAndGet(bytes);
     }
 
-    void onEnd(int code, long tookNanos) {
+    void onEnd(Code code, long tookNanos) {
       countEnd(code);
       latencies.forEach(each -> each.record(tookNanos, TimeUnit.NANOSECONDS));
       if (isWatchMethod) {
@@ -299,16 +293,16 @@ final class EtcdMetrics {
       }
     }
 
-    private void countEnd(int code) {
+    private void countEnd(Code code) {
       handled.computeIfAbsent(code, this::addCode).incrementAndGet();
     }
 
-    private AtomicLong addCode(int code) {
+    private AtomicLong addCode(Code code) {
       AtomicLong count = new AtomicLong();
       counter(
           "grpc.server.handled",
           "Calls that have ended.",
-          tags.and("grpc_code", CODES.get(code)),
+          tags.and("grpc_code", Status.goName(code)),
           count);
       return count;
     }

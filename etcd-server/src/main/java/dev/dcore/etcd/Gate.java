@@ -33,7 +33,7 @@ final class Gate {
 
   /// Sends a request to the store.
   interface Start<A> {
-    CompletableFuture<A> start() throws Status.Refusal;
+    CompletableFuture<A> start() throws EtcdFailed;
   }
 
   private final Call call;
@@ -155,18 +155,17 @@ final class Gate {
   }
 
   /// Returns the request's validation error if it has one, and otherwise `refusal`. etcd also
-  /// validates before it authorizes.
+  /// validates before it authorizes. A request that cannot even be converted gets the refusal.
   private EtcdFailed validationErrorOr(Message request, EtcdFailed refusal) {
+    EtcdRequest.Op operation = null;
     try {
-      EtcdRequest.Op operation = connection.isAuthenticated() ? Requests.operation(request) : null;
+      operation = connection.isAuthenticated() ? Requests.operation(request) : null;
       if (operation != null) {
         service.check(operation);
       }
       return refusal;
     } catch (EtcdFailed e) {
-      return e;
-    } catch (Status.Refusal _) {
-      return refusal;
+      return operation == null ? refusal : e;
     }
   }
 
@@ -211,7 +210,7 @@ final class Gate {
     CompletableFuture<A> answer;
     try {
       answer = sender == null ? start.start() : sender.pass().call(start::start);
-    } catch (Status.Refusal e) {
+    } catch (EtcdFailed e) {
       call.finish(Status.of(e));
       return;
     }

@@ -7,6 +7,8 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.node.base.LastResult;
@@ -75,16 +77,15 @@ final class GrpcEncoding implements Encoding {
   }
 
   @Override
-  public @Nullable Message read(ByteBuf input, boolean ended) throws Status.Refusal {
+  public @Nullable Message read(ByteBuf input, boolean ended) throws EtcdFailed {
     if (input.readableBytes() >= FRAME_HEADER_BYTES) {
       long length = input.getUnsignedInt(input.readerIndex() + 1);
       if (input.getByte(input.readerIndex()) != 0) {
-        throw new Status.Refusal(
-            Status.UNIMPLEMENTED, "grpc: compressed messages are not supported");
+        throw Status.refusal(Code.UNIMPLEMENTED, "grpc: compressed messages are not supported");
       }
       if (length > messageBytesMax) {
-        throw new Status.Refusal(
-            Status.RESOURCE_EXHAUSTED,
+        throw Status.refusal(
+            Code.RESOURCE_EXHAUSTED,
             "grpc: received message larger than max (" + length + " vs. " + messageBytesMax + ")");
       }
       if (input.readableBytes() >= FRAME_HEADER_BYTES + length) {
@@ -94,12 +95,12 @@ final class GrpcEncoding implements Encoding {
       }
     }
     if (ended && input.isReadable()) {
-      throw new Status.Refusal(Status.INTERNAL, "grpc: the request ends within a message");
+      throw Status.refusal(Code.INTERNAL, "grpc: the request ends within a message");
     }
     return null;
   }
 
-  private Message parse(ByteString bytes) throws Status.Refusal {
+  private Message parse(ByteString bytes) throws EtcdFailed {
     CodedInputStream in = bytes.newCodedInput();
     in.enableAliasing(true);
     in.setRecursionLimit(DEPTH_MAX);
@@ -107,8 +108,7 @@ final class GrpcEncoding implements Encoding {
       // An unknown field would otherwise take a hundred times its size in memory.
       return DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(in);
     } catch (InvalidProtocolBufferException e) {
-      throw new Status.Refusal(
-          Status.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
+      throw Status.refusal(Code.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
     }
   }
 
@@ -145,7 +145,7 @@ final class GrpcEncoding implements Encoding {
         only
             ? Http2Exchange.headers(HttpResponseStatus.OK, CONTENT_TYPE)
             : new DefaultHttp2Headers(false, 2);
-    trailers.addInt(STATUS, status.code());
+    trailers.addInt(STATUS, status.code().number());
     if (!status.isOk()) {
       trailers.add(MESSAGE, percentEncoded(status.text()));
     }

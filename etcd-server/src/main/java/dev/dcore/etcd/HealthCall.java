@@ -3,6 +3,8 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.etcd.wire.Wire.HealthResponse;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.monitoring.Health;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,9 +29,9 @@ final class HealthCall implements Method.Handler {
 
   /// Serves the service's unary call.
   static CompletableFuture<Message> check(Wire.HealthRequest in, Readiness readiness)
-      throws Status.Refusal {
+      throws EtcdFailed {
     if (!in.getService().isEmpty()) {
-      throw new Status.Refusal(Status.NOT_FOUND, "unknown service");
+      throw Status.refusal(Code.NOT_FOUND, "unknown service");
     }
     return readiness.health().thenApply(health -> response(status(health)));
   }

@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.node.etcd.EtcdService;
@@ -105,7 +106,7 @@ final class HealthProbe implements Encoding {
                     : CompletableFuture.failedFuture(
                         new EtcdFailed(
                             EtcdError.REFUSED,
-                            EtcdError.Code.UNAVAILABLE,
+                            Code.UNAVAILABLE,
                             String.join("; ", health.reasons()))));
   }
 

@@ -5,6 +5,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -49,7 +51,7 @@ final class JsonEncoding implements Encoding {
   }
 
   @Override
-  public @Nullable Message read(ByteBuf input, boolean ended) throws Status.Refusal {
+  public @Nullable Message read(ByteBuf input, boolean ended) throws EtcdFailed {
     while (scanned < input.readableBytes()) {
       byte next = input.getByte(input.readerIndex() + scanned);
       if (depth == 0 && Character.isWhitespace(next)) {
@@ -61,18 +63,18 @@ final class JsonEncoding implements Encoding {
       }
     }
     if (ended && scanned > 0) {
-      throw new Status.Refusal(Status.INVALID_ARGUMENT, "unexpected EOF");
+      throw Status.refusal(Code.INVALID_ARGUMENT, "unexpected EOF");
     }
     return ended && !anyRead && method.kind() != Method.Kind.BOTH_STREAM ? parse("{}") : null;
   }
 
   /// Scans one byte, and returns whether it ends the object.
-  private boolean scanByte(byte next) throws Status.Refusal {
+  private boolean scanByte(byte next) throws EtcdFailed {
     if (++scanned > textBytesMax) {
-      throw new Status.Refusal(EtcdError.REQUEST_TOO_LARGE);
+      throw new EtcdFailed(EtcdError.REQUEST_TOO_LARGE);
     }
     if (depth == 0 && next != '{') {
-      throw new Status.Refusal(Status.INVALID_ARGUMENT, "the request is not a JSON object");
+      throw Status.refusal(Code.INVALID_ARGUMENT, "the request is not a JSON object");
     }
     if (insideString) {
       insideString = escaped || next != '"';
@@ -85,12 +87,12 @@ final class JsonEncoding implements Encoding {
       depth--;
     }
     if (depth > DEPTH_MAX) {
-      throw new Status.Refusal(Status.INVALID_ARGUMENT, "the request is nested too deeply");
+      throw Status.refusal(Code.INVALID_ARGUMENT, "the request is nested too deeply");
     }
     return depth == 0;
   }
 
-  private Message parse(String text) throws Status.Refusal {
+  private Message parse(String text) throws EtcdFailed {
     anyRead = true;
     return JsonRequests.parse(text, method.request());
   }
@@ -143,14 +145,14 @@ final class JsonEncoding implements Encoding {
         Wire.GatewayError.newBuilder()
             .setError(status.text())
             .setMessage(status.text())
-            .setCode(status.code());
+            .setCode(status.code().number());
     var _ = exchange.respond(status.http(), CONTENT_TYPE, bytes(print(error.build())));
   }
 
   private static byte[] lastLine(Status status) {
     Wire.GatewayStreamError.Builder error =
         Wire.GatewayStreamError.newBuilder()
-            .setGrpcCode(status.code())
+            .setGrpcCode(status.code().number())
             .setHttpCode(status.http().code())
             .setMessage(status.text())
             .setHttpStatus(status.http().reasonPhrase());

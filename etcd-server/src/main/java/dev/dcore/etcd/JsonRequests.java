@@ -9,6 +9,8 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Base64;
@@ -44,15 +46,15 @@ final class JsonRequests {
   /// Parses a JSON object into a request message.
   ///
   /// @param prototype any instance of the request's message type
-  static Message parse(String text, Message prototype) throws Status.Refusal {
+  static Message parse(String text, Message prototype) throws EtcdFailed {
     try {
       return new JsonRequests(text).message(prototype.newBuilderForType());
     } catch (IOException _) {
-      throw new Status.Refusal(Status.INVALID_ARGUMENT, "dcore: the request is not valid JSON");
+      throw Status.refusal(Code.INVALID_ARGUMENT, "dcore: the request is not valid JSON");
     }
   }
 
-  private Message message(Message.Builder message) throws IOException, Status.Refusal {
+  private Message message(Message.Builder message) throws IOException, EtcdFailed {
     reader.beginObject();
     while (reader.hasNext()) {
       FieldDescriptor field = fieldNamed(reader.nextName(), message.getDescriptorForType());
@@ -76,7 +78,7 @@ final class JsonRequests {
   }
 
   private void readField(Message.Builder message, FieldDescriptor field)
-      throws IOException, Status.Refusal {
+      throws IOException, EtcdFailed {
     if (reader.peek() == JsonToken.NULL) {
       reader.nextNull();
     } else if (field.isRepeated()) {
@@ -96,7 +98,7 @@ final class JsonRequests {
   }
 
   private Object value(Message.Builder parent, FieldDescriptor field)
-      throws IOException, Status.Refusal {
+      throws IOException, EtcdFailed {
     return switch (field.getJavaType()) {
       case MESSAGE -> {
         var _ = expect(JsonToken.BEGIN_OBJECT, field, "an object");
@@ -111,7 +113,7 @@ final class JsonRequests {
     };
   }
 
-  private ByteString bytes(FieldDescriptor field) throws IOException, Status.Refusal {
+  private ByteString bytes(FieldDescriptor field) throws IOException, EtcdFailed {
     String lines = expect(JsonToken.STRING, field, "a string in Base64").nextString();
     String text = lines.replace("\n", "").replace("\r", "");
     try {
@@ -124,7 +126,7 @@ final class JsonRequests {
     throw mustBe(field, "in padded Base64");
   }
 
-  private Number integer(FieldDescriptor field) throws IOException, Status.Refusal {
+  private Number integer(FieldDescriptor field) throws IOException, EtcdFailed {
     boolean scalar = reader.peek() == JsonToken.NUMBER || reader.peek() == JsonToken.STRING;
     String digits = scalar ? reader.nextString() : null;
     if (digits == null || !INTEGER.matcher(digits).matches()) {
@@ -143,7 +145,7 @@ final class JsonRequests {
   }
 
   /// Reads an enum's name or unquoted number. As in gRPC, the number need not be known.
-  private EnumValueDescriptor constant(FieldDescriptor field) throws IOException, Status.Refusal {
+  private EnumValueDescriptor constant(FieldDescriptor field) throws IOException, EtcdFailed {
     if (reader.peek() == JsonToken.NUMBER) {
       return field.getEnumType().findValueByNumberCreatingIfUnknown(integer(field).intValue());
     }
@@ -162,15 +164,15 @@ final class JsonRequests {
   }
 
   private JsonReader expect(JsonToken token, FieldDescriptor field, String expected)
-      throws IOException, Status.Refusal {
+      throws IOException, EtcdFailed {
     if (reader.peek() != token) {
       throw mustBe(field, expected);
     }
     return reader;
   }
 
-  private static Status.Refusal mustBe(FieldDescriptor field, String expected) {
-    return new Status.Refusal(
-        Status.INVALID_ARGUMENT, "dcore: \"" + field.getName() + "\" must be " + expected);
+  private static EtcdFailed mustBe(FieldDescriptor field, String expected) {
+    return Status.refusal(
+        Code.INVALID_ARGUMENT, "dcore: \"" + field.getName() + "\" must be " + expected);
   }
 }

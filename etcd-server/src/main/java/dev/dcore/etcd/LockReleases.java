@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.buffer.ByteBuf;
@@ -84,7 +85,7 @@ final class LockReleases {
 
   /// Sends a release to the store. If the store sheds it, sends it again with priority. The first
   /// attempt has none, so that it overtakes no earlier write without need.
-  <A> CompletableFuture<A> send(Gate.Start<A> start) throws Status.Refusal {
+  <A> CompletableFuture<A> send(Gate.Start<A> start) throws EtcdFailed {
     CompletableFuture<A> first = start.start();
     if (!spared.tryAcquire()) {
       return first;
@@ -97,7 +98,7 @@ final class LockReleases {
                 return EtcdService.failure(failure).error() == EtcdError.TOO_MANY_REQUESTS
                     ? again.call()
                     : first;
-              } catch (Status.Refusal _) {
+              } catch (EtcdFailed _) {
                 return first;
               }
             });

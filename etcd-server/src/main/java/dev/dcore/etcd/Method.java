@@ -27,7 +27,7 @@ record Method(
 
   /// Serves one call. Its methods run on the server's event loop.
   interface Handler {
-    void onRequest(Message request) throws Status.Refusal;
+    void onRequest(Message request) throws EtcdFailed;
 
     /// Called when the caller lacks permission for a request.
     ///

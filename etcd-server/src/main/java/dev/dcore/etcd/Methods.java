@@ -3,6 +3,8 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.AccountChange;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.audit.LeaseKeys;
@@ -312,10 +314,10 @@ final class Methods {
 
   /// The only alarm, NOSPACE, is derived from the store's size, so clients cannot raise or clear
   /// it.
-  private CompletableFuture<Message> alarm(Wire.AlarmRequest in) throws Status.Refusal {
+  private CompletableFuture<Message> alarm(Wire.AlarmRequest in) throws EtcdFailed {
     if (in.getAction() != Wire.AlarmRequest.Action.GET) {
-      throw new Status.Refusal(
-          Status.UNIMPLEMENTED,
+      throw Status.refusal(
+          Code.UNIMPLEMENTED,
           "dcore: alarms are raised and cleared automatically; delete keys or raise `--memory` to make room");
     }
     boolean includesNoSpace = in.getAlarm() != Wire.Alarm.Type.CORRUPT;
@@ -415,7 +417,7 @@ final class Methods {
   }
 
   private static Method unimplemented(String why) {
-    return Method.failing(Method.Kind.UNARY, new Status(Status.UNIMPLEMENTED, "dcore: " + why))
+    return Method.failing(Method.Kind.UNARY, new Status(Code.UNIMPLEMENTED, "dcore: " + why))
         .named(UNKNOWN);
   }
 }

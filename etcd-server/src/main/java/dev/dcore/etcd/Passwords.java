@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import dev.dcore.io.identity.PasswordKey;
 import dev.dcore.kernel.access.Accounts;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ final class Passwords implements AutoCloseable {
   private static EtcdFailed tooManyFailures() {
     return new EtcdFailed(
         EtcdError.TOO_MANY_REQUESTS,
-        EtcdError.Code.RESOURCE_EXHAUSTED,
+        Code.RESOURCE_EXHAUSTED,
         "dcore: too many logins from this address have failed; try again in a minute");
   }
 

@@ -3,6 +3,8 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.WatchRequest;
 import dev.dcore.node.etcd.EtcdElections;
@@ -23,10 +25,10 @@ final class Requests {
 
   private Requests() {}
 
-  static EtcdRequest.Range range(Wire.RangeRequest in) throws Status.Refusal {
+  static EtcdRequest.Range range(Wire.RangeRequest in) throws EtcdFailed {
     if (!isValidOrdinal(ORDERS, in.getSortOrderValue())
         || !isValidOrdinal(SORT_TARGETS, in.getSortTargetValue())) {
-      throw new Status.Refusal(EtcdError.INVALID_SORT_OPTION);
+      throw new EtcdFailed(EtcdError.INVALID_SORT_OPTION);
     }
     return new EtcdRequest.Range(
         in.getKey().toByteArray(),
@@ -60,7 +62,7 @@ final class Requests {
         in.getKey().toByteArray(), in.getRangeEnd().toByteArray(), in.getPrevKv());
   }
 
-  static EtcdRequest.Txn txn(Wire.TxnRequest in) throws Status.Refusal {
+  static EtcdRequest.Txn txn(Wire.TxnRequest in) throws EtcdFailed {
     List<EtcdRequest.Compare> compares = new ArrayList<>(in.getCompareCount());
     for (Wire.Compare each : in.getCompareList()) {
       compares.add(compare(each));
@@ -68,7 +70,7 @@ final class Requests {
     return new EtcdRequest.Txn(compares, branch(in.getSuccessList()), branch(in.getFailureList()));
   }
 
-  private static List<EtcdRequest.Op> branch(List<Wire.Operation> in) throws Status.Refusal {
+  private static List<EtcdRequest.Op> branch(List<Wire.Operation> in) throws EtcdFailed {
     List<EtcdRequest.Op> branch = new ArrayList<>(in.size());
     for (Wire.Operation each : in) {
       branch.add(
@@ -78,7 +80,7 @@ final class Requests {
             case REQUEST_DELETE_RANGE -> delete(each.getRequestDeleteRange());
             case REQUEST_TXN -> txn(each.getRequestTxn());
             // etcd returns this error for an empty operation.
-            case KIND_NOT_SET -> throw new Status.Refusal(EtcdError.KEY_NOT_FOUND);
+            case KIND_NOT_SET -> throw new EtcdFailed(EtcdError.KEY_NOT_FOUND);
           });
     }
     return branch;
@@ -86,11 +88,11 @@ final class Requests {
 
   /// Converts a comparison. As in etcd, if the client sets the wrong operand for the target, such
   /// as a version for `MOD`, the target is compared with zero.
-  private static EtcdRequest.Compare compare(Wire.Compare in) throws Status.Refusal {
+  private static EtcdRequest.Compare compare(Wire.Compare in) throws EtcdFailed {
     if (!isValidOrdinal(TARGETS, in.getTargetValue())
         || !isValidOrdinal(RESULTS, in.getResultValue())) {
-      throw new Status.Refusal(
-          Status.INVALID_ARGUMENT, "dcore: a comparison has an unknown target or result");
+      throw Status.refusal(
+          Code.INVALID_ARGUMENT, "dcore: a comparison has an unknown target or result");
     }
     EtcdRequest.Compare.Target target = TARGETS.get(in.getTargetValue());
     long number =
@@ -115,7 +117,7 @@ final class Requests {
   }
 
   /// Converts a range, put, delete or transaction. Returns null for any other request.
-  static EtcdRequest.@Nullable Op operation(Message request) throws Status.Refusal {
+  static EtcdRequest.@Nullable Op operation(Message request) throws EtcdFailed {
     return switch (request) {
       case Wire.RangeRequest in -> range(in);
       case Wire.PutRequest in -> put(in);

@@ -1,6 +1,8 @@
 package dev.dcore.etcd;
 
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -14,10 +16,10 @@ final class Routes {
   private static final List<String> GATEWAY_PREFIXES = List.of("/v3/", "/v3beta/", "/v3alpha/");
 
   private static final Status FROM_BROWSER =
-      new Status(Status.PERMISSION_DENIED, "dcore: web pages cannot call etcd's API");
+      new Status(Code.PERMISSION_DENIED, "dcore: web pages cannot call etcd's API");
 
   private static final Status NO_PASSWORD =
-      new Status(Status.UNAUTHENTICATED, "dcore: a client without a certificate needs a password");
+      new Status(Code.UNAUTHENTICATED, "dcore: a client without a certificate needs a password");
 
   private static final byte[] VERSION =
       JsonEncoding.bytes(
@@ -142,10 +144,10 @@ final class Routes {
               ? CallOptions.ofGrpc(exchange)
               : CallOptions.ofGateway(exchange);
       if (options.requiresLeader() && !service.hasLeader()) {
-        throw new Status.Refusal(EtcdError.NO_LEADER);
+        throw new EtcdFailed(EtcdError.NO_LEADER);
       }
       return Call.start(port, exchange, encoding, method, options);
-    } catch (Status.Refusal e) {
+    } catch (EtcdFailed e) {
       return Call.start(port, exchange, encoding, method.failing(Status.of(e)), CallOptions.NONE);
     }
   }

@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.node.etcd.EtcdService;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,7 +46,7 @@ final class SnapshotCall implements Method.Handler {
       sendPermits.acquireUninterruptibly(UNSENT_MAX);
       finish(Status.OK);
     } catch (IOException e) {
-      finish(new Status(Status.UNAVAILABLE, "dcore: " + e.getMessage()));
+      finish(new Status(Code.UNAVAILABLE, "dcore: " + e.getMessage()));
     } catch (RuntimeException e) {
       finish(Status.of(e));
     }
@@ -68,7 +69,7 @@ final class SnapshotCall implements Method.Handler {
   @Override
   public void onSweep() {
     if (sendPermits.hasQueuedThreads() && ++idleSweeps > IDLE_SWEEPS_MAX) {
-      call.finish(new Status(Status.UNAVAILABLE, "dcore: the client has stopped reading"));
+      call.finish(new Status(Code.UNAVAILABLE, "dcore: the client has stopped reading"));
     }
   }
 

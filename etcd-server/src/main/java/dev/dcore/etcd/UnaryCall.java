@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.etcd.EtcdService;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCall<Q extends Message, A> implements Method.Handler {
   /// Starts executing a request, and returns its future result.
   interface Start<Q, A> {
-    CompletableFuture<A> start(Q request) throws Status.Refusal;
+    CompletableFuture<A> start(Q request) throws EtcdFailed;
   }
 
   /// The store must not give up before the deadline, at which gRPC prescribes the status.
@@ -65,7 +66,7 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
 
   /// Passes the call's deadline on to the store. Other requests have several steps, which must not
   /// end halfway, and a lock is worth releasing even late.
-  private CompletableFuture<A> startInTime(Q request) throws Status.Refusal {
+  private CompletableFuture<A> startInTime(Q request) throws EtcdFailed {
     if (LockReleases.isRelease(request)) {
       return call.releases().send(() -> start.start(request));
     }

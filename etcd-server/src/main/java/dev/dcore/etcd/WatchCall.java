@@ -107,13 +107,7 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
 
   /// Formats an error as Go's gRPC does, because clients match on that text.
   private static String reason(EtcdError error) {
-    String code =
-        switch (error) {
-          case USER_EMPTY -> "InvalidArgument";
-          case INVALID_AUTH_TOKEN -> "Unauthenticated";
-          default -> "PermissionDenied";
-        };
-    return "rpc error: code = " + code + " desc = " + error.text();
+    return "rpc error: code = " + Status.goName(error.code()) + " desc = " + error.text();
   }
 
   /// Cancels the watches that the caller may no longer read after a change of permissions.

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.context.Scheduler;
@@ -42,14 +43,14 @@ class CallAuditTest {
     var campaign = Wire.CampaignRequest.newBuilder().setName(KEY).setValue(SECRET).build();
     var granted = Wire.LeaseResponse.newBuilder().setID(7).build();
 
-    call(log, "Put", put, NOTHING, Status.CANCELED);
-    call(log, "Range", range, NOTHING, 0);
-    call(log, "Range", range, NOTHING, Status.PERMISSION_DENIED);
-    call(log, "Txn", txn, Wire.TxnResponse.getDefaultInstance(), 0);
-    call(log, "Txn", txn, Wire.TxnResponse.newBuilder().setSucceeded(true).build(), 0);
-    call(log, "Campaign", campaign, NOTHING, 0);
-    call(log, "LeaseGrant", Wire.GrantRequest.getDefaultInstance(), granted, 0);
-    call(log, "Authenticate", NOTHING, NOTHING, Status.INVALID_ARGUMENT);
+    call(log, "Put", put, NOTHING, Code.CANCELED);
+    call(log, "Range", range, NOTHING, Code.OK);
+    call(log, "Range", range, NOTHING, Code.PERMISSION_DENIED);
+    call(log, "Txn", txn, Wire.TxnResponse.getDefaultInstance(), Code.OK);
+    call(log, "Txn", txn, Wire.TxnResponse.newBuilder().setSucceeded(true).build(), Code.OK);
+    call(log, "Campaign", campaign, NOTHING, Code.OK);
+    call(log, "LeaseGrant", Wire.GrantRequest.getDefaultInstance(), granted, Code.OK);
+    call(log, "Authenticate", NOTHING, NOTHING, Code.INVALID_ARGUMENT);
     log.flush();
 
     List<String> lines = new ArrayList<>();
@@ -90,7 +91,7 @@ class CallAuditTest {
   }
 
   private static void call(
-      AuditLog log, String method, Message request, Message response, int code) {
+      AuditLog log, String method, Message request, Message response, Code code) {
     CallAudit audit = new CallAudit(log, TEAM, "service/" + method);
     audit.onRequest(request);
     audit.onResponse(response);

@@ -11,6 +11,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.JsonFormat;
 import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdError.Code;
+import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import dev.dcore.kernel.testing.FuzzTarget;
 import dev.dcore.kernel.testing.Fuzzing;
@@ -29,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The body of a gRPC or JSON call yields requests or a [Status.Refusal], with bounded allocation,
-/// and however its bytes arrive. Each request survives a round trip, and can be converted for the
+/// The body of a gRPC or JSON call yields requests or a [EtcdFailed], with bounded allocation, and
+/// however its bytes arrive. Each request survives a round trip, and can be converted for the
 /// store. The first byte of an input selects the encoding and the type of the requests.
 class EncodingFuzzTest extends FuzzTarget {
   private static final Message PUT = Wire.PutRequest.getDefaultInstance();
@@ -148,8 +150,8 @@ class EncodingFuzzTest extends FuzzTarget {
             request instanceof Wire.WatchRequest watch
                 ? Requests.watch(watch)
                 : Requests.operation(request);
-      } catch (Status.Refusal e) {
-        assertEquals(Status.INVALID_ARGUMENT, Status.of(e).code());
+      } catch (EtcdFailed e) {
+        assertEquals(Code.INVALID_ARGUMENT, Status.of(e).code());
       }
     }
     return whole.status.isOk();
@@ -239,7 +241,7 @@ class EncodingFuzzTest extends FuzzTarget {
         }
       }
       return new Read(requests, Status.OK);
-    } catch (Status.Refusal e) {
+    } catch (EtcdFailed e) {
       return new Read(requests, Status.of(e));
     }
   }

@@ -64,7 +64,7 @@ class LockReleasesTest {
     assertFalse(sendFailingWith(EtcdError.TOO_MANY_REQUESTS).isCompletedExceptionally());
   }
 
-  private CompletableFuture<String> sendFailingWith(EtcdError error) throws Status.Refusal {
+  private CompletableFuture<String> sendFailingWith(EtcdError error) throws EtcdFailed {
     return releases.send(
         () -> {
           attempts.add(Upkeep.hasPriority());

@@ -80,15 +80,20 @@ public enum EtcdError {
   /// The caller's rights have changed since they were checked. The request had no effect.
   AUTH_OLD_REVISION(Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old");
 
-  /// The gRPC status codes that these errors use, under gRPC's names.
+  /// The gRPC status codes that etcd's API uses, under gRPC's names.
   public enum Code {
+    OK(0),
+    CANCELED(1),
     UNKNOWN(2),
     INVALID_ARGUMENT(3),
+    DEADLINE_EXCEEDED(4),
     NOT_FOUND(5),
     PERMISSION_DENIED(7),
     RESOURCE_EXHAUSTED(8),
     FAILED_PRECONDITION(9),
     OUT_OF_RANGE(11),
+    UNIMPLEMENTED(12),
+    INTERNAL(13),
     UNAVAILABLE(14),
     UNAUTHENTICATED(16);
 
