@@ -110,12 +110,12 @@ final class AuthCalls {
 
   // ----------------------------------------------------------------------------------------- reads
 
-  <Q extends Message> Method read(Q type, Need<? super Q> need, ResponseBuilder<Q> answer) {
+  <Q extends Message> Method read(Q type, Need need, ResponseBuilder<Q> answer) {
     return UnaryCall.method(
         type,
         need,
         // Get the header after the linearizable read, so that its revision is not stale.
-        in ->
+        (_, in) ->
             identities
                 .accounts()
                 .read()
@@ -183,7 +183,7 @@ final class AuthCalls {
 
   /// Defines an RPC that changes users or roles after an asynchronous preparation step.
   <Q extends Message> Method prepared(Q type, ChangePreparer<Q> prepare) {
-    return Method.of(Method.Kind.UNARY, type, Needs::root, call -> new Change<>(call, prepare));
+    return Method.of(Method.Kind.UNARY, type, Need.ROOT, call -> new Change<>(call, prepare));
   }
 
   /// A password's hash is ignored. If the request has nothing else, the user gets a random

@@ -11,6 +11,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.etcd.EtcdService;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class Gate {
   private final Connection connection;
   private final Identities identities;
   private final EtcdService service;
-  private final Need<Message> need;
+  private final Need need;
   private final String token;
 
   /// The caller's identity; null until a check has needed it.
@@ -54,7 +55,7 @@ final class Gate {
   /// The caller as of the last [#review].
   private @Nullable Identity reviewedIdentity;
 
-  Gate(Call call, Connection connection, Routes routes, Need<Message> need, String token) {
+  Gate(Call call, Connection connection, Routes routes, Need need, String token) {
     this.call = call;
     this.connection = connection;
     this.identities = routes.identities();
@@ -69,7 +70,6 @@ final class Gate {
     return Objects.requireNonNull(callerIdentity);
   }
 
-  @SuppressWarnings("ReferenceEquality") // These constants are sentinels.
   private boolean needsNoCheck() {
     return need == Need.NOTHING || (need == Need.CONNECTION && !call.caller().needsPassword());
   }
@@ -105,9 +105,9 @@ final class Gate {
             call.await(identities.latest(), _ -> decide(request, true, onAllowed, onRefused));
           }
         };
-    Demands demands;
+    Set<Long> leases;
     try {
-      demands = check(request, identity);
+      leases = Demands.check(call, identity, need, request);
     } catch (EtcdFailed e) {
       onDenied.accept(e);
       return;
@@ -119,14 +119,7 @@ final class Gate {
           onAllowed.run();
         };
     call.onLeaseKeys(null); // The keys from an earlier attempt are outdated.
-    checkLeases(demands.leases().iterator(), identity, admit, onDenied);
-  }
-
-  private Demands check(Message request, Identity caller) throws EtcdFailed {
-    Demands demands = new Demands(call, caller);
-    demands.require(caller.refusal() == null);
-    need.check(request, demands);
-    return demands;
+    checkLeases(leases.iterator(), identity, admit, onDenied);
   }
 
   /// Checks that the caller may write all keys that are attached to these leases. For keep-alive
@@ -266,11 +259,9 @@ final class Gate {
     }
     reviewedIdentity = identity;
     try {
-      if (call.kind() == Method.Kind.BOTH_STREAM) {
-        new Demands(call, identity).require(identity.refusal() == null);
-      } else {
-        Demands _ = check(request, identity);
-      }
+      var _ =
+          Demands.check(
+              call, identity, call.kind() == Method.Kind.BOTH_STREAM ? Need.USER : need, request);
       return true;
     } catch (EtcdFailed e) {
       // Ask a watch client to log in again, so that it can resume its watches. That helps only if

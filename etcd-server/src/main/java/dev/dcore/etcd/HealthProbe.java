@@ -133,7 +133,7 @@ final class HealthProbe implements Encoding {
     return UnaryCall.method(
         Wire.Empty.getDefaultInstance(),
         Need.NOTHING,
-        _ -> checks == null ? checkHealth() : report(checks),
+        (_, _) -> checks == null ? checkHealth() : report(checks),
         health -> health);
   }
 

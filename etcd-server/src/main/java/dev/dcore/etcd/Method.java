@@ -11,12 +11,9 @@ import java.util.function.Function;
 /// @param request the default Protobuf instance of the method's request type
 /// @param need the permission that is checked before the handler sees a request
 /// @param handler a factory that creates a handler for each call
-record Method(
-    String name, Kind kind, Message request, Need<Message> need, Function<Call, Handler> handler) {
-  @SuppressWarnings("unchecked") // The method's requests are always parsed as Q.
-  static <Q extends Message> Method of(
-      Kind kind, Q request, Need<? super Q> need, Function<Call, Handler> handler) {
-    return new Method("", kind, request, (Need<Message>) need, handler);
+record Method(String name, Kind kind, Message request, Need need, Function<Call, Handler> handler) {
+  static Method of(Kind kind, Message request, Need need, Function<Call, Handler> handler) {
+    return new Method("", kind, request, need, handler);
   }
 
   enum Kind {
@@ -63,11 +60,6 @@ record Method(
 
     /// Called when the call has ended, for whatever reason. No other method is called afterwards.
     default void onClose() {}
-  }
-
-  @SuppressWarnings("ReferenceEquality") // Need.NOTHING is a sentinel.
-  boolean allowsAnonymous() {
-    return need == Need.NOTHING;
   }
 
   Method named(String newName) {

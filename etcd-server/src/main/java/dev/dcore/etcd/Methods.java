@@ -85,14 +85,14 @@ final class Methods {
     return named;
   }
 
+  /// Registers a unary method whose caller needs the rights on what its request names.
   private <Q extends Message, A> void add(
       String name,
       String paths,
       Q request,
-      Need<? super Q> need,
       UnaryCall.Start<Q, A> start,
       Function<A, Message> response) {
-    add(name, paths, UnaryCall.method(request, need, start, response));
+    add(name, paths, UnaryCall.method(request, Need.KEYS, start, response));
   }
 
   private void addKeys() {
@@ -100,36 +100,31 @@ final class Methods {
         "etcdserverpb.KV/Range",
         "kv/range",
         Wire.RangeRequest.getDefaultInstance(),
-        Needs::range,
-        in -> service.range(Requests.range(in)),
+        (_, in) -> service.range(Requests.range(in)),
         responses::range);
     add(
         "etcdserverpb.KV/Put",
         "kv/put",
         Wire.PutRequest.getDefaultInstance(),
-        Needs::put,
-        in -> service.put(Requests.put(in)),
+        (_, in) -> service.put(Requests.put(in)),
         responses::put);
     add(
         "etcdserverpb.KV/DeleteRange",
         "kv/deleterange",
         Wire.DeleteRequest.getDefaultInstance(),
-        Needs::delete,
-        in -> service.deleteRange(Requests.delete(in)),
+        (_, in) -> service.deleteRange(Requests.delete(in)),
         responses::delete);
     add(
         "etcdserverpb.KV/Txn",
         "kv/txn",
         Wire.TxnRequest.getDefaultInstance(),
-        Needs::txn,
-        in -> service.txn(Requests.txn(in)),
+        (_, in) -> service.txn(Requests.txn(in)),
         responses::txn);
     add(
         "etcdserverpb.KV/Compact",
         "kv/compaction",
         Wire.CompactRequest.getDefaultInstance(),
-        Needs::compact,
-        in -> service.compact(in.getRevision()),
+        (_, in) -> service.compact(in.getRevision()),
         responses::done);
     add(
         "etcdserverpb.Watch/Watch",
@@ -137,7 +132,7 @@ final class Methods {
         Method.of(
             Method.Kind.BOTH_STREAM,
             Wire.WatchRequest.getDefaultInstance(),
-            Needs::watch,
+            Need.KEYS,
             call -> WatchCall.open(call, service, responses)));
   }
 
@@ -162,33 +157,30 @@ final class Methods {
         "etcdserverpb.Lease/LeaseGrant",
         "lease/grant",
         Wire.GrantRequest.getDefaultInstance(),
-        Needs::grant,
-        in -> service.leaseGrant(in.getID(), in.getTTL()),
+        (_, in) -> service.leaseGrant(in.getID(), in.getTTL()),
         responses::lease);
     add(
         "etcdserverpb.Lease/LeaseRevoke",
         "lease/revoke kv/lease/revoke",
-        UnaryCall.ofCall(
-            Wire.Lease.getDefaultInstance(),
-            Needs::lease,
-            call -> in -> revoke(call, in.getID()),
-            responses::done));
+        Wire.Lease.getDefaultInstance(),
+        (call, in) -> revoke(call, in.getID()),
+        responses::done);
     add(
         "etcdserverpb.Lease/LeaseTimeToLive",
         "lease/timetolive kv/lease/timetolive",
-        UnaryCall.ofCall(
+        UnaryCall.method(
             Wire.TimeToLiveRequest.getDefaultInstance(),
-            Needs::user,
-            call ->
-                in -> AllowedLeases.timeToLive(service, call.identity(), in.getID(), in.getKeys()),
+            Need.USER,
+            (call, in) ->
+                AllowedLeases.timeToLive(service, call.identity(), in.getID(), in.getKeys()),
             responses::timeToLive));
     add(
         "etcdserverpb.Lease/LeaseLeases",
         "lease/leases kv/lease/leases",
-        UnaryCall.ofCall(
+        UnaryCall.method(
             EMPTY,
-            Needs::user,
-            call -> _ -> AllowedLeases.list(service, call.identity()),
+            Need.USER,
+            (call, _) -> AllowedLeases.list(service, call.identity()),
             responses::leases));
     add(
         "etcdserverpb.Lease/LeaseKeepAlive",
@@ -196,7 +188,7 @@ final class Methods {
         Method.of(
             Method.Kind.BOTH_STREAM,
             Wire.Lease.getDefaultInstance(),
-            Needs::lease,
+            Need.KEYS,
             call -> new KeepAliveCall(call, service, responses)));
   }
 
@@ -205,15 +197,13 @@ final class Methods {
         "v3lockpb.Lock/Lock",
         "lock/lock",
         Wire.LockRequest.getDefaultInstance(),
-        Needs::lock,
-        in -> service.locks().lock(in.getName().toByteArray(), in.getLease()),
+        (_, in) -> service.locks().lock(in.getName().toByteArray(), in.getLease()),
         responses::locked);
     add(
         "v3lockpb.Lock/Unlock",
         "lock/unlock",
         Wire.UnlockRequest.getDefaultInstance(),
-        Needs::unlock,
-        in -> service.locks().unlock(in.getKey().toByteArray()),
+        (_, in) -> service.locks().unlock(in.getKey().toByteArray()),
         responses::done);
   }
 
@@ -222,8 +212,7 @@ final class Methods {
         "v3electionpb.Election/Campaign",
         "election/campaign",
         Wire.CampaignRequest.getDefaultInstance(),
-        Needs::campaign,
-        in ->
+        (_, in) ->
             elections.campaign(
                 in.getName().toByteArray(), in.getLease(), in.getValue().toByteArray()),
         responses::elected);
@@ -231,8 +220,7 @@ final class Methods {
         "v3electionpb.Election/Proclaim",
         "election/proclaim",
         Wire.ProclaimRequest.getDefaultInstance(),
-        Needs::proclaim,
-        in ->
+        (_, in) ->
             elections.proclaim(
                 in.hasLeader() ? Requests.leader(in.getLeader()) : null,
                 in.getValue().toByteArray()),
@@ -241,15 +229,13 @@ final class Methods {
         "v3electionpb.Election/Resign",
         "election/resign",
         Wire.ResignRequest.getDefaultInstance(),
-        Needs::resign,
-        in -> elections.resign(in.hasLeader() ? Requests.leader(in.getLeader()) : null),
+        (_, in) -> elections.resign(in.hasLeader() ? Requests.leader(in.getLeader()) : null),
         responses::done);
     add(
         "v3electionpb.Election/Leader",
         "election/leader",
         Wire.LeaderRequest.getDefaultInstance(),
-        Needs::leader,
-        in -> elections.leader(in.getName().toByteArray()),
+        (_, in) -> elections.leader(in.getName().toByteArray()),
         responses::leader);
     add(
         "v3electionpb.Election/Observe",
@@ -257,7 +243,7 @@ final class Methods {
         Method.of(
             Method.Kind.RESPONSE_STREAM,
             Wire.LeaderRequest.getDefaultInstance(),
-            Needs::leader,
+            Need.KEYS,
             call -> new ObserveCall(call, elections, responses)));
   }
 
@@ -265,34 +251,36 @@ final class Methods {
     add(
         "etcdserverpb.Maintenance/Status",
         "maintenance/status",
-        EMPTY,
-        Need.CONNECTION,
-        _ -> members.status(),
-        responses::status);
+        UnaryCall.method(EMPTY, Need.CONNECTION, (_, _) -> members.status(), responses::status));
     add(
         "etcdserverpb.Maintenance/Alarm",
         "maintenance/alarm",
-        Wire.AlarmRequest.getDefaultInstance(),
-        Need.CONNECTION,
-        this::alarm,
-        Function.identity());
+        UnaryCall.method(
+            Wire.AlarmRequest.getDefaultInstance(),
+            Need.CONNECTION,
+            (_, in) -> alarm(in),
+            Function.identity()));
     add(
         "etcdserverpb.Maintenance/Snapshot",
         "maintenance/snapshot",
         Method.of(
             Method.Kind.RESPONSE_STREAM,
             EMPTY,
-            Needs::snapshot,
+            Need.SNAPSHOT,
             call -> new SnapshotCall(call, service)));
     // Does nothing, because the store reclaims space automatically.
-    add("etcdserverpb.Maintenance/Defragment", "maintenance/defragment", defragment(members));
+    add(
+        "etcdserverpb.Maintenance/Defragment",
+        "maintenance/defragment",
+        UnaryCall.method(
+            EMPTY,
+            Need.ROOT,
+            (_, _) -> members.status(),
+            status -> responses.done(status.revision())));
     add(
         "etcdserverpb.Cluster/MemberList",
         "cluster/member/list",
-        EMPTY,
-        Need.CONNECTION,
-        _ -> members.list(),
-        responses::members);
+        UnaryCall.method(EMPTY, Need.CONNECTION, (_, _) -> members.list(), responses::members));
   }
 
   private void addHealth(Readiness readiness) {
@@ -301,7 +289,10 @@ final class Methods {
         add(
             HealthCall.CHECK,
             UnaryCall.method(
-                request, Need.NOTHING, in -> HealthCall.check(in, readiness), Function.identity()));
+                request,
+                Need.NOTHING,
+                (_, in) -> HealthCall.check(in, readiness),
+                Function.identity()));
     Method _ =
         add(
             "grpc.health.v1.Health/Watch",
@@ -329,14 +320,14 @@ final class Methods {
 
   private void addLogins(AuthCalls auth) {
     add(AUTH + "Authenticate", "auth/authenticate", auth.login());
-    add(AUTH + "AuthStatus", "auth/status", auth.read(EMPTY, Needs::root, AuthCalls::status));
+    add(AUTH + "AuthStatus", "auth/status", auth.read(EMPTY, Need.ROOT, AuthCalls::status));
     add(AUTH + "AuthEnable", "auth/enable", auth.change(EMPTY, _ -> AccountChange.enable()));
     add(AUTH + "AuthDisable", "auth/disable", auth.change(EMPTY, _ -> AccountChange.disable()));
   }
 
   private void addUsers(AuthCalls auth) {
-    add(AUTH + "UserList", "auth/user/list", auth.read(EMPTY, Needs::root, AuthCalls::users));
-    add(AUTH + "UserGet", "auth/user/get", auth.read(NAME, Needs::rootOrSelf, AuthCalls::user));
+    add(AUTH + "UserList", "auth/user/list", auth.read(EMPTY, Need.ROOT, AuthCalls::users));
+    add(AUTH + "UserGet", "auth/user/get", auth.read(NAME, Need.ROOT_OR_OWN, AuthCalls::user));
     add(
         AUTH + "UserAdd",
         "auth/user/add",
@@ -365,8 +356,8 @@ final class Methods {
 
   private void addRoles(AuthCalls auth) {
     Wire.RoleRequest role = Wire.RoleRequest.getDefaultInstance();
-    add(AUTH + "RoleList", "auth/role/list", auth.read(EMPTY, Needs::root, AuthCalls::roles));
-    add(AUTH + "RoleGet", "auth/role/get", auth.read(role, Needs::rootOrHolder, AuthCalls::role));
+    add(AUTH + "RoleList", "auth/role/list", auth.read(EMPTY, Need.ROOT, AuthCalls::roles));
+    add(AUTH + "RoleGet", "auth/role/get", auth.read(role, Need.ROOT_OR_OWN, AuthCalls::role));
     add(
         AUTH + "RoleAdd",
         "auth/role/add",
@@ -387,14 +378,6 @@ final class Methods {
             in ->
                 AccountChange.revokePermission(
                     in.getRole(), in.getKey().toByteArray(), in.getRangeEnd().toByteArray())));
-  }
-
-  private Method defragment(EtcdMembers members) {
-    return UnaryCall.method(
-        EMPTY,
-        Needs::root,
-        _ -> members.status(),
-        status -> Wire.Done.newBuilder().setHeader(responses.header(status.revision())).build());
   }
 
   private void addUnsupported() {

@@ -13,7 +13,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 record MetricsPage(Exchange exchange, EtcdMetrics metrics) implements Encoding {
   Method method() {
     return UnaryCall.method(
-        Wire.Empty.getDefaultInstance(), Need.CONNECTION, _ -> metrics.scrape(), StringValue::of);
+        Wire.Empty.getDefaultInstance(),
+        Need.CONNECTION,
+        (_, _) -> metrics.scrape(),
+        StringValue::of);
   }
 
   @Override

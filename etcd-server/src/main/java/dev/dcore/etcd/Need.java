@@ -1,20 +1,25 @@
 package dev.dcore.etcd;
 
-import com.google.protobuf.Message;
-import dev.dcore.kernel.etcd.EtcdFailed;
+/// Who may call a [Method] of etcd's API. The [Gate] checks it with [Demands].
+enum Need {
+  /// Anyone. Used for health probes and logins.
+  NOTHING,
 
-/// The permission check for the requests of one etcd API [Method]. The implementations are in
-/// [Needs], and [Gate] runs them. The gate also requires the caller to be authenticated, except for
-/// [#NOTHING] and [#CONNECTION].
-interface Need<Q extends Message> {
-  /// Allows anyone. Used for health probes and logins.
-  Need<Message> NOTHING = (_, _) -> {};
+  /// Any authenticated user, and anyone on a connection that needs no password. This is used for
+  /// the member's status, which reveals no keys and must be available without a quorum.
+  CONNECTION,
 
-  /// Allows any authenticated user. On a connection that needs no password, it allows anyone. This
-  /// is used for the member's status, which reveals no keys and must be available without a quorum.
-  Need<Message> CONNECTION = (_, _) -> {};
+  /// Any authenticated user. The method must itself limit its response to what the caller may read.
+  USER,
 
-  /// Checks the caller's permissions for `request` by calling the methods of `demands`. Throws at
-  /// the first permission that is missing.
-  void check(Q request, Demands demands) throws EtcdFailed;
+  /// Whoever has the rights on the keys and leases that the request names.
+  KEYS,
+
+  ROOT,
+
+  /// Root, and whoever asks about their own account or one of their own roles.
+  ROOT_OR_OWN,
+
+  /// Root, if the agent also lets this client take snapshots.
+  SNAPSHOT
 }

@@ -46,7 +46,11 @@ final class Responses {
   }
 
   Wire.Done done(EtcdResponse in) {
-    return Wire.Done.newBuilder().setHeader(header(in.revision())).build();
+    return done(in.revision());
+  }
+
+  Wire.Done done(long revision) {
+    return Wire.Done.newBuilder().setHeader(header(revision)).build();
   }
 
   static Wire.KeyValue keyValue(KeyValue in) {

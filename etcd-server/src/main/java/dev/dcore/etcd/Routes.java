@@ -132,7 +132,7 @@ final class Routes {
   }
 
   private Call start(Port port, Exchange exchange, Encoding encoding, Method method) {
-    if (lacksPassword(exchange) && !method.allowsAnonymous()) {
+    if (lacksPassword(exchange) && method.need() != Need.NOTHING) {
       // If authentication is enabled, return the same error as etcd, because etcd clients react to
       // that error by logging in.
       Status why = identities.isEnabled() ? Status.of(EtcdError.USER_EMPTY) : NO_PASSWORD;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCall<Q extends Message, A> implements Method.Handler {
   /// Starts executing a request, and returns its future result.
   interface Start<Q, A> {
-    CompletableFuture<A> start(Q request) throws EtcdFailed;
+    CompletableFuture<A> start(Call call, Q request) throws EtcdFailed;
   }
 
   /// The store must not give up before the deadline, at which gRPC prescribes the status.
@@ -37,22 +37,9 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   }
 
   static <Q extends Message, A> Method method(
-      Q request, Need<? super Q> need, Start<Q, A> start, Function<A, Message> response) {
-    return ofCall(request, need, _ -> start, response);
-  }
-
-  /// Like [#method], but gives the implementation access to the [Call], for example to identify the
-  /// caller.
-  static <Q extends Message, A> Method ofCall(
-      Q request,
-      Need<? super Q> need,
-      Function<Call, Start<Q, A>> start,
-      Function<A, Message> response) {
+      Q request, Need need, Start<Q, A> start, Function<A, Message> response) {
     return Method.of(
-        Method.Kind.UNARY,
-        request,
-        need,
-        call -> new UnaryCall<>(call, start.apply(call), response));
+        Method.Kind.UNARY, request, need, call -> new UnaryCall<>(call, start, response));
   }
 
   @Override
@@ -68,7 +55,7 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   /// end halfway, and a lock is worth releasing even late.
   private CompletableFuture<A> startInTime(Q request) throws EtcdFailed {
     if (LockReleases.isRelease(request)) {
-      return call.releases().send(() -> start.start(request));
+      return call.releases().send(() -> start.start(call, request));
     }
     long nanos = call.remainingNanos();
     boolean single =
@@ -77,9 +64,9 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
             || request instanceof Wire.TxnRequest
             || request instanceof Wire.DeleteRequest;
     return nanos == Long.MAX_VALUE || !single
-        ? start.start(request)
+        ? start.start(call, request)
         : ScopedValue.where(EtcdService.PATIENCE, DEADLINE_SLACK.plusNanos(nanos))
-            .call(() -> start.start(request));
+            .call(() -> start.start(call, request));
   }
 
   /// Sends the response if it is within the size limit and there is enough memory for it. Otherwise
