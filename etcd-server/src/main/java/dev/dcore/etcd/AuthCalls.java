@@ -65,11 +65,11 @@ final class AuthCalls {
 
     @Override
     public void onRequest(Message request) {
-      then(identities.passes().ready(), _ -> logIn((Wire.AuthenticateRequest) request));
+      then(identities.passes.ready(), _ -> logIn((Wire.AuthenticateRequest) request));
     }
 
     private void logIn(Wire.AuthenticateRequest in) {
-      Passes passes = identities.passes();
+      Passes passes = identities.passes;
       // Strip whitespace: a token read from a file or a Kubernetes secret usually ends with a
       // newline.
       String token = in.getPassword().strip();
@@ -117,7 +117,7 @@ final class AuthCalls {
         // Get the header after the linearizable read, so that its revision is not stale.
         (_, in) ->
             identities
-                .accounts()
+                .accounts
                 .read()
                 .thenCompose(
                     accounts -> header().thenCompose(ready -> answer(answer, in, accounts, ready))),
@@ -280,7 +280,7 @@ final class AuthCalls {
 
     private void apply(Message request, AccountChange change) {
       then(
-          call.attempt(request, () -> identities.accounts().change(change)),
+          call.attempt(request, () -> identities.accounts.change(change)),
           _ -> reply(header -> Wire.Done.newBuilder().setHeader(header).build()));
     }
 

@@ -10,7 +10,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -29,15 +28,15 @@ final class Call {
 
   private record Deferred(long size, Runnable send) {}
 
+  final Port port;
+  final Method.Kind kind;
+  final CallAudit audit;
   private final Deque<Deferred> deferred = new ArrayDeque<>(1);
-  private final Port port;
   private final Exchange exchange;
   private final Encoding encoding;
-  private final Method.Kind kind;
   private final boolean requiresLeader;
   private final long timeoutNanos;
   private final EtcdMetrics.@Nullable MethodMeters methodMeters;
-  private final CallAudit audit;
   private final Gate gate;
   private final long startNanos = System.nanoTime();
   private Method.@Nullable Handler handler;
@@ -71,29 +70,26 @@ final class Call {
   /// socket resets the count.
   private int stalledSweeps;
 
-  private Call(
-      Port port, Exchange exchange, Encoding encoding, Method method, CallOptions options) {
-    this.port = port;
+  private Call(Exchange exchange, Encoding encoding, Method method, CallOptions options) {
+    this.port = exchange.connection().port;
     this.exchange = exchange;
     this.encoding = encoding;
     this.kind = method.kind();
     this.timeoutNanos = options.timeoutNanos();
-    this.methodMeters = port.metrics().methodMeters(method);
-    this.audit = new CallAudit(port.audit(), exchange.connection().caller(), method.name());
+    this.methodMeters = port.routes().metrics.methodMeters(method);
+    this.audit = new CallAudit(port.routes().audit, exchange.connection().caller(), method.name());
     this.requiresLeader = options.requiresLeader();
-    this.gate =
-        new Gate(this, exchange.connection(), port.routes(), method.need(), options.token());
+    this.gate = new Gate(this, exchange.connection(), method.need(), options.token());
   }
 
-  static Call start(
-      Port port, Exchange exchange, Encoding encoding, Method method, CallOptions options) {
-    Call call = new Call(port, exchange, encoding, method, options);
+  static Call start(Exchange exchange, Encoding encoding, Method method, CallOptions options) {
+    Call call = new Call(exchange, encoding, method, options);
     if (call.methodMeters != null) {
       call.methodMeters.onStart();
     }
     if (options.timeoutNanos() != CallOptions.NO_TIMEOUT) {
       call.deadline =
-          port.schedule(options.timeoutNanos(), () -> call.finish(Status.PAST_DEADLINE));
+          call.port.schedule(options.timeoutNanos(), () -> call.finish(Status.PAST_DEADLINE));
     }
     try {
       call.handler = method.handler().apply(call);
@@ -113,7 +109,7 @@ final class Call {
       return;
     }
     int size = data.readableBytes();
-    if (size > 0 && !port.budget().admitsRest(input.readableBytes() + size, requestBytes)) {
+    if (size > 0 && !port.budget.admitsRest(input.readableBytes() + size, requestBytes)) {
       finish(Status.of(EtcdError.TOO_MANY_REQUESTS));
       return;
     }
@@ -215,19 +211,11 @@ final class Call {
   }
 
   private void setRequestBytes(int bytes) {
-    port.budget().add(bytes - requestBytes);
+    port.budget.add(bytes - requestBytes);
     requestBytes = bytes;
   }
 
   // ---------------------------------------------------------------------------- from the handler
-
-  EtcdOptions options() {
-    return port.options();
-  }
-
-  LockReleases releases() {
-    return port.routes().releases();
-  }
 
   Caller caller() {
     return exchange.connection().caller();
@@ -239,25 +227,11 @@ final class Call {
     exchange.connection().onAuthenticated();
   }
 
-  /// Tells the audit log which keys are attached to the lease that this call revokes. Passing null
-  /// clears them.
-  void onLeaseKeys(@Nullable List<byte[]> keys) {
-    audit.onLeaseKeys(keys);
-  }
-
-  boolean hasLeaseKeys() {
-    return audit.hasLeaseKeys();
-  }
-
   /// Returns the time until the client's deadline, or `Long.MAX_VALUE` if it has set none.
   long remainingNanos() {
     return deadline == null
         ? Long.MAX_VALUE
         : Math.max(0, timeoutNanos - (System.nanoTime() - startNanos));
-  }
-
-  Method.Kind kind() {
-    return kind;
   }
 
   /// Returns the identity of the caller, once the request is authorized. See [Gate#identity].
@@ -326,18 +300,14 @@ final class Call {
     }
   }
 
-  Budget changesBudget() {
-    return port.changesBudget();
-  }
-
   /// Returns whether there is memory for this response.
   boolean admits(Message response) {
-    return port.budget().admits(response.getSerializedSize());
+    return port.budget.admits(response.getSerializedSize());
   }
 
   /// Returns whether this response is small enough to be sent at all.
   boolean fits(Message response) {
-    return response.getSerializedSize() <= encoding.responseBytesMax(port.budget());
+    return response.getSerializedSize() <= encoding.responseBytesMax(port.budget);
   }
 
   /// Runs `send` once the budget has room for a stream's next response, preserving order. Each
@@ -352,8 +322,8 @@ final class Call {
 
   private void sendDeferred() {
     while (!deferred.isEmpty()) {
-      if (!port.budget().admits(deferred.element().size())) {
-        port.budget().whenMemoryAvailable(() -> unlessEnded(this::sendDeferred));
+      if (!port.budget.admits(deferred.element().size())) {
+        port.budget.whenMemoryAvailable(() -> unlessEnded(this::sendDeferred));
         return;
       }
       deferred.remove().send().run();
@@ -379,12 +349,12 @@ final class Call {
       methodMeters.onResponse(size);
     }
     long cost = encoding.heldBytes(size);
-    port.budget().add(cost);
+    port.budget.add(cost);
     unsentResponses++;
     unsentBytes += size;
     written.addListener(
         _ -> {
-          port.budget().add(-cost);
+          port.budget.add(-cost);
           unsentResponses--;
           unsentBytes -= size;
           stalledSweeps = 0;

@@ -59,7 +59,7 @@ final class Connection extends ClientConnection {
   /// A cache entry that holds an auth token, its owner's identity, and the time of the lookup.
   private record CachedIdentity(byte[] token, Identity identity, long nanos) {}
 
-  private final Port port;
+  final Port port;
   private @Nullable SslHandler encryption;
 
   /// The certificates and revocations against which the client was last checked.
@@ -112,10 +112,10 @@ final class Connection extends ClientConnection {
   /// A client beyond the connection limit is disconnected at once.
   @Override
   protected void begin(boolean withinLimit) {
-    port.metrics().connections.incrementAndGet();
+    port.routes().metrics.connections.incrementAndGet();
     var _ = channel.closeFuture().addListener(_ -> onClosed());
     if (!withinLimit) {
-      port.metrics().connectionsRefused.incrementAndGet();
+      port.routes().metrics.connectionsRefused.incrementAndGet();
       var _ = channel.close();
       return;
     }
@@ -131,7 +131,7 @@ final class Connection extends ClientConnection {
 
   private void onClosed() {
     port.connections.onClosed(this);
-    port.metrics().connections.decrementAndGet();
+    port.routes().metrics.connections.decrementAndGet();
   }
 
   /// An idle connection is one whose client has yet to authenticate, so it counts as new.
@@ -142,7 +142,7 @@ final class Connection extends ClientConnection {
 
   @Override
   protected void onEvicted() {
-    port.metrics().connectionsRefused.incrementAndGet();
+    port.routes().metrics.connectionsRefused.incrementAndGet();
   }
 
   /// Disconnects a client that has not authenticated in time. A client that has completed its
@@ -298,8 +298,8 @@ final class Connection extends ClientConnection {
     if (name != null && caller.proof() == Caller.Proof.CLIENT && now.isAfter(reportDue)) {
       reportDue = now.plus(CredentialExpiries.REPORT_PERIOD);
       port.routes()
-          .identities()
-          .expiries()
+          .identities
+          .expiries
           .onCertificate(name, certificateStart, certificateExpiry, now);
     }
   }
@@ -350,10 +350,6 @@ final class Connection extends ClientConnection {
 
   void remember(String token, Identity identity) {
     cachedIdentity = new CachedIdentity(JsonEncoding.bytes(token), identity, System.nanoTime());
-  }
-
-  Port port() {
-    return port;
   }
 
   /// Begins to serve a request.

@@ -161,7 +161,7 @@ final class Demands {
     require(identity.isRoot());
     // A grant's rights come from `dcore access grant`, not from etcd's roles.
     if (identity.source() != Identity.Source.GRANT
-        && !call.options().allowsSnapshot(call.caller())) {
+        && !call.port.options().allowsSnapshot(call.caller())) {
       throw new EtcdFailed(
           identity.denial(),
           identity.denial().code(),

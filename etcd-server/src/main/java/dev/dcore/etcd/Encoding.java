@@ -1,6 +1,7 @@
 package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
+import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import io.netty.buffer.ByteBuf;
@@ -32,7 +33,9 @@ interface Encoding {
   ///
   /// @param ended whether the client has sent everything
   /// @return null if no complete request has arrived
-  @Nullable Message read(ByteBuf input, boolean ended) throws EtcdFailed;
+  default @Nullable Message read(ByteBuf input, boolean ended) throws EtcdFailed {
+    return Wire.Empty.getDefaultInstance(); // A probe or a page has no body.
+  }
 
   /// Returns the maximum size of a response in this encoding. The store applies a separate limit.
   default long responseBytesMax(Budget budget) {

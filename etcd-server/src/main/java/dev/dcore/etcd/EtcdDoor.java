@@ -179,7 +179,14 @@ public final class EtcdDoor implements AutoCloseable {
     Identities identities =
         new Identities(newService, accounts, passes, security(servedNode).credentialExpiries());
     port.serve(
-        new Routes(newService, new Readiness(servedNode), metrics, audit, identities, passwords),
+        new Routes(
+            newService,
+            new Readiness(servedNode),
+            metrics,
+            audit,
+            identities,
+            passwords,
+            options.limits()),
         options,
         tls);
     var _ = servedNode.whenDown().whenComplete((_, _) -> port.stop());

@@ -55,11 +55,11 @@ final class Gate {
   /// The caller as of the last [#review].
   private @Nullable Identity reviewedIdentity;
 
-  Gate(Call call, Connection connection, Routes routes, Need need, String token) {
+  Gate(Call call, Connection connection, Need need, String token) {
     this.call = call;
     this.connection = connection;
-    this.identities = routes.identities();
-    this.service = routes.service();
+    this.identities = call.port.routes().identities;
+    this.service = call.port.routes().service;
     this.need = need;
     this.token = token;
   }
@@ -118,7 +118,7 @@ final class Gate {
           admittedIdentity = identity;
           onAllowed.run();
         };
-    call.onLeaseKeys(null); // The keys from an earlier attempt are outdated.
+    call.audit.onLeaseKeys(null); // The keys from an earlier attempt are outdated.
     checkLeases(leases.iterator(), identity, admit, onDenied);
   }
 
@@ -131,7 +131,7 @@ final class Gate {
       onAllowed.run();
       return;
     }
-    ReadLevel level = call.kind() == Method.Kind.UNARY ? ReadLevel.FOLLOWER : ReadLevel.LOCAL;
+    ReadLevel level = call.kind == Method.Kind.UNARY ? ReadLevel.FOLLOWER : ReadLevel.LOCAL;
     long lease = leases.next();
     call.await(
         level == ReadLevel.LOCAL
@@ -139,7 +139,7 @@ final class Gate {
             : service.leaseKeys(lease, level),
         found -> {
           if (caller.mayAll(Action.WRITE, found.keys())) {
-            call.onLeaseKeys(found.keys());
+            call.audit.onLeaseKeys(found.keys());
             checkLeases(leases, caller, onAllowed, onDenied);
           } else {
             onDenied.accept(new EtcdFailed(EtcdError.PERMISSION_DENIED));
@@ -235,7 +235,7 @@ final class Gate {
   /// `dcore access` change that has not reached this member yet. The call is then denied.
   private void refreshAndRetry(Identity outdated, Runnable retry) {
     call.await(
-        identities.accounts().refresh(),
+        identities.accounts.refresh(),
         _ -> {
           if (identities.isCurrent(outdated, call.caller())) {
             call.finish(Status.of(EtcdError.PERMISSION_DENIED));
@@ -261,7 +261,7 @@ final class Gate {
     try {
       var _ =
           Demands.check(
-              call, identity, call.kind() == Method.Kind.BOTH_STREAM ? Need.USER : need, request);
+              call, identity, call.kind == Method.Kind.BOTH_STREAM ? Need.USER : need, request);
       return true;
     } catch (EtcdFailed e) {
       // Ask a watch client to log in again, so that it can resume its watches. That helps only if

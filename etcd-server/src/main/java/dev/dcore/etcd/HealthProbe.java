@@ -7,7 +7,6 @@ import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.node.etcd.EtcdService;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
@@ -172,11 +171,6 @@ final class HealthProbe implements Encoding {
         ? health(true, "[+]" + check.name + " ok\n")
         : health(
             false, "[-]" + check.name + " failed: " + EtcdService.failure(failure).text() + "\n");
-  }
-
-  @Override
-  public Message read(ByteBuf input, boolean ended) {
-    return Wire.Empty.getDefaultInstance();
   }
 
   @Override

@@ -80,7 +80,7 @@ final class Http2Exchange implements Exchange {
   }
 
   private Routes routes() {
-    return connection.port().routes();
+    return connection.port.routes();
   }
 
   private boolean admits() {
@@ -90,8 +90,8 @@ final class Http2Exchange implements Exchange {
     }
     boolean hasDeadline = timeoutNanos != CallOptions.NO_TIMEOUT;
     if ((hasDeadline && !backlog.admits(startNanos, timeoutNanos))
-        || !routes().storeBacklog().admits(startNanos, timeoutNanos)) {
-      routes().storeBacklog().onShed(startNanos);
+        || !routes().storeBacklog.admits(startNanos, timeoutNanos)) {
+      routes().storeBacklog.onShed(startNanos);
       return false;
     }
     long waitNanos = backlog.waitNanos(startNanos);
@@ -100,7 +100,7 @@ final class Http2Exchange implements Exchange {
       waitedNanos = backlog.spentNanos(startNanos, timeoutNanos);
     }
     counted = true;
-    routes().storeBacklog().onBegun();
+    routes().storeBacklog.onBegun();
     return true;
   }
 
@@ -128,7 +128,7 @@ final class Http2Exchange implements Exchange {
     Method undecided = awaitsBody;
     if (undecided != null) {
       stopAwaitingBody();
-      if (routes().releases().spares(undecided, data)) {
+      if (routes().releases.spares(undecided, data)) {
         beginCall();
       } else {
         shed(undecided);
@@ -153,7 +153,7 @@ final class Http2Exchange implements Exchange {
   public void onStoreOverloaded() {
     if (counted) {
       counted = false;
-      routes().storeBacklog().onFailed(System.nanoTime(), startNanos, timeoutNanos);
+      routes().storeBacklog.onFailed(System.nanoTime(), startNanos, timeoutNanos);
     }
   }
 
@@ -171,7 +171,7 @@ final class Http2Exchange implements Exchange {
     }
     if (counted) {
       counted = false;
-      routes().storeBacklog().onAnswered(System.nanoTime() - startNanos, timeoutNanos);
+      routes().storeBacklog.onAnswered(System.nanoTime() - startNanos, timeoutNanos);
     }
     closed = true;
     if (call != null) {

@@ -45,9 +45,9 @@ final class Identities {
           null);
 
   private final EtcdService service;
-  private final EtcdAccounts accounts;
-  private final Passes passes;
-  private final CredentialExpiries expiries;
+  final EtcdAccounts accounts;
+  final Passes passes;
+  final CredentialExpiries expiries;
   private final Tokens tokens = new Tokens();
 
   Identities(
@@ -56,18 +56,6 @@ final class Identities {
     this.accounts = accounts;
     this.passes = passes;
     this.expiries = expiries;
-  }
-
-  EtcdAccounts accounts() {
-    return accounts;
-  }
-
-  CredentialExpiries expiries() {
-    return expiries;
-  }
-
-  Passes passes() {
-    return passes;
   }
 
   /// Returns whether authentication is known to be enabled.

@@ -66,12 +66,6 @@ record Method(String name, Kind kind, Message request, Need need, Function<Call,
     return new Method(newName, kind, request, need, handler);
   }
 
-  /// Returns a method with the same name and kind as this one. It fails every call immediately with
-  /// the given status, without waiting for a request.
-  Method failing(Status status) {
-    return failing(kind, status).named(name);
-  }
-
   static Method failing(Kind kind, Status status) {
     return of(
         kind,

@@ -140,14 +140,14 @@ final class Methods {
   /// [Gate] has already read them to check permissions. The revocation proceeds even if that read
   /// fails.
   private CompletableFuture<EtcdResponse.Done> revoke(Call call, long lease) {
-    if (call.hasLeaseKeys()) {
+    if (call.audit.hasLeaseKeys()) {
       return service.leaseRevoke(lease).copy();
     }
     // Capture the caller's permissions, because the revocation may run on another thread.
     Pass pass = Pass.current();
     return Scheduler.SYSTEM
         .timeout(service.leaseKeys(lease, ReadLevel.FOLLOWER).copy(), LeaseKeys.TIMEOUT)
-        .thenAccept(found -> call.later(() -> call.onLeaseKeys(found.keys())))
+        .thenAccept(found -> call.later(() -> call.audit.onLeaseKeys(found.keys())))
         .exceptionally(_ -> null)
         .thenCompose(_ -> pass.call(() -> service.leaseRevoke(lease)));
   }

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.node.monitoring.AgentMetrics;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
@@ -17,11 +16,6 @@ record MetricsPage(Exchange exchange, EtcdMetrics metrics) implements Encoding {
         Need.CONNECTION,
         (_, _) -> metrics.scrape(),
         StringValue::of);
-  }
-
-  @Override
-  public Message read(ByteBuf input, boolean ended) {
-    return Wire.Empty.getDefaultInstance();
   }
 
   @Override

@@ -5,7 +5,6 @@ import dev.dcore.io.identity.Tls;
 import dev.dcore.io.platform.NettyListener;
 import dev.dcore.io.transport.LoopThread;
 import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.node.audit.AuditLog;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
@@ -69,11 +68,11 @@ final class Port {
 
   private final LoopThread thread;
   private final Limits limits;
-  private final Budget budget;
+  final Budget budget;
 
   /// Limits the changes that watch streams have taken from the store, and have yet to send. They
   /// wait for [#budget], so counting them there could deadlock.
-  private final Budget changesBudget;
+  final Budget changesBudget;
 
   private final NettyListener listener;
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -122,7 +121,7 @@ final class Port {
           certificates = tls;
           listener.accept();
           thread.after(limits.sweepPeriod(), this::sweep);
-          var _ = newRoutes.service().caughtUp().thenRun(() -> later(this::onCaughtUp));
+          var _ = newRoutes.service.caughtUp().thenRun(() -> later(this::onCaughtUp));
         });
   }
 
@@ -144,25 +143,9 @@ final class Port {
     return thread.schedule(delayNanos, task);
   }
 
-  EtcdMetrics metrics() {
-    return routes().metrics();
-  }
-
-  AuditLog audit() {
-    return routes().audit();
-  }
-
   /// Runs a task on the loop, unless the port is closed. Thread-safe.
   void later(Runnable task) {
     boolean _ = thread.later(task);
-  }
-
-  Budget budget() {
-    return budget;
-  }
-
-  Budget changesBudget() {
-    return changesBudget;
   }
 
   EtcdOptions options() {
@@ -180,8 +163,7 @@ final class Port {
   /// @param refusal the error with which to reject the request, or null if the client is admitted
   @Nullable Call begin(Exchange exchange, @Nullable Status refusal) {
     boolean full = refusal == null && calls.size() >= limits.callsMax();
-    Call call =
-        routes().begin(this, exchange, full ? Status.of(EtcdError.TOO_MANY_REQUESTS) : refusal);
+    Call call = routes().begin(exchange, full ? Status.of(EtcdError.TOO_MANY_REQUESTS) : refusal);
     if (call != null) {
       calls.add(call);
     }
@@ -206,7 +188,7 @@ final class Port {
       connections.all().forEach(each -> each.recheck(tls, now));
     }
     checkDraining();
-    leaderlessSweeps = routes().service().hasLeader() ? 0 : leaderlessSweeps + 1;
+    leaderlessSweeps = routes().service.hasLeader() ? 0 : leaderlessSweeps + 1;
     boolean memoryRanShort = budget.takeShortage();
     memoryRanShort |= changesBudget.takeShortage();
     for (Call each : List.copyOf(calls)) {
@@ -223,7 +205,7 @@ final class Port {
   /// drain may be cancelled.
   private void checkDraining() {
     boolean wasDraining = draining;
-    draining = routes().readiness().isDraining();
+    draining = routes().readiness.isDraining();
     if (draining && !wasDraining) {
       connections.all().stream().filter(Connection::isAdmitted).forEach(Connection::retire);
     }
@@ -261,7 +243,7 @@ final class Port {
     connections.all().forEach(Connection::retire);
     List.copyOf(calls).forEach(each -> each.onStopping(graceExpired));
     if (graceExpired) {
-      routes().service().endWaits();
+      routes().service.endWaits();
     }
     // The port is busy while a call is running or has unsent responses, or while a client has not
     // yet confirmed the GOAWAY.

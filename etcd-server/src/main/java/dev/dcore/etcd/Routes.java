@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdLimits;
 import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -26,13 +27,14 @@ final class Routes {
           "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
               .formatted(EtcdService.VERSION, EtcdService.CLUSTER_VERSION));
 
-  private final EtcdService service;
-  private final StoreBacklog storeBacklog = new StoreBacklog();
-  private final LockReleases releases = new LockReleases();
-  private final Readiness readiness;
-  private final EtcdMetrics metrics;
-  private final AuditLog audit;
-  private final Identities identities;
+  final EtcdService service;
+  final StoreBacklog storeBacklog = new StoreBacklog();
+  final LockReleases releases = new LockReleases();
+  final Readiness readiness;
+  final EtcdMetrics metrics;
+  final AuditLog audit;
+  final Identities identities;
+  private final EtcdLimits limits;
   private final Methods methods;
   private final GrpcEncoding.Frames frames = new GrpcEncoding.Frames();
 
@@ -42,41 +44,15 @@ final class Routes {
       EtcdMetrics metrics,
       AuditLog audit,
       Identities identities,
-      Passwords passwords) {
+      Passwords passwords,
+      EtcdLimits limits) {
+    this.limits = limits;
     this.identities = identities;
     this.audit = audit;
     this.service = service;
     this.readiness = readiness;
     this.metrics = metrics;
     this.methods = new Methods(service, readiness, identities, passwords);
-  }
-
-  EtcdService service() {
-    return service;
-  }
-
-  Readiness readiness() {
-    return readiness;
-  }
-
-  EtcdMetrics metrics() {
-    return metrics;
-  }
-
-  Identities identities() {
-    return identities;
-  }
-
-  AuditLog audit() {
-    return audit;
-  }
-
-  StoreBacklog storeBacklog() {
-    return storeBacklog;
-  }
-
-  LockReleases releases() {
-    return releases;
   }
 
   /// Returns the gRPC method that a request calls, or null unless the port may shed it. Only the KV
@@ -95,14 +71,13 @@ final class Routes {
   /// @param refusal the error with which to reject the request, or null to serve it
   /// @return the call that should receive the request's body, or null if the request has already
   ///   been answered
-  @Nullable Call begin(Port port, Exchange exchange, @Nullable Status refusal) {
+  @Nullable Call begin(Exchange exchange, @Nullable Status refusal) {
     if (exchange instanceof Http2Exchange stream && isGrpc(stream)) {
       Method method = methods.ofGrpc(exchange.path());
-      Encoding encoding =
-          new GrpcEncoding(stream, method.request(), frames, port.options().limits());
+      Encoding encoding = new GrpcEncoding(stream, method.request(), frames, limits);
       return refusal == null
-          ? start(port, exchange, encoding, method)
-          : Call.start(port, exchange, encoding, method.failing(refusal), CallOptions.NONE);
+          ? start(exchange, encoding, method)
+          : fail(exchange, encoding, method, refusal);
     }
     // An `Origin` header marks a request from a browser. Reject it, because browsers let any web
     // page post to a loopback port.
@@ -113,14 +88,13 @@ final class Routes {
     String path = exchange.path().split("\\?", 2)[0];
     Method method = gateway(path);
     if (method == null) {
-      return probe(port, exchange, path);
+      return probe(exchange, path);
     }
     if (!exchange.method().equals("POST")) {
       var _ = exchange.respondLine(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed");
       return null;
     }
-    return start(
-        port, exchange, new JsonEncoding(exchange, method, port.options().limits()), method);
+    return start(exchange, new JsonEncoding(exchange, method, limits), method);
   }
 
   /// Rejects and audits a request for which no [Call] was created.
@@ -131,12 +105,12 @@ final class Routes {
     JsonEncoding.refuse(exchange, status);
   }
 
-  private Call start(Port port, Exchange exchange, Encoding encoding, Method method) {
+  private Call start(Exchange exchange, Encoding encoding, Method method) {
     if (lacksPassword(exchange) && method.need() != Need.NOTHING) {
       // If authentication is enabled, return the same error as etcd, because etcd clients react to
       // that error by logging in.
       Status why = identities.isEnabled() ? Status.of(EtcdError.USER_EMPTY) : NO_PASSWORD;
-      return Call.start(port, exchange, encoding, method.failing(why), CallOptions.NONE);
+      return fail(exchange, encoding, method, why);
     }
     try {
       CallOptions options =
@@ -146,10 +120,16 @@ final class Routes {
       if (options.requiresLeader() && !service.hasLeader()) {
         throw new EtcdFailed(EtcdError.NO_LEADER);
       }
-      return Call.start(port, exchange, encoding, method, options);
+      return Call.start(exchange, encoding, method, options);
     } catch (EtcdFailed e) {
-      return Call.start(port, exchange, encoding, method.failing(Status.of(e)), CallOptions.NONE);
+      return fail(exchange, encoding, method, Status.of(e));
     }
+  }
+
+  /// Starts a call that fails at once, without waiting for its request.
+  private static Call fail(Exchange exchange, Encoding encoding, Method method, Status status) {
+    Method failing = Method.failing(method.kind(), status).named(method.name());
+    return Call.start(exchange, encoding, failing, CallOptions.NONE);
   }
 
   private static boolean lacksPassword(Exchange exchange) {
@@ -167,10 +147,10 @@ final class Routes {
 
   /// Serves the health probes, `/version` and `/metrics`. The probes and `/version` need no
   /// password, because load balancers have none.
-  private @Nullable Call probe(Port port, Exchange exchange, String path) {
+  private @Nullable Call probe(Exchange exchange, String path) {
     HealthProbe probe = HealthProbe.of(exchange, service, readiness);
     if (probe != null) {
-      return Call.start(port, exchange, probe, probe.method(), CallOptions.NONE);
+      return Call.start(exchange, probe, probe.method(), CallOptions.NONE);
     }
     if (path.equals("/metrics")) {
       if (lacksPassword(exchange)) {
@@ -180,7 +160,7 @@ final class Routes {
       MetricsPage page = new MetricsPage(exchange, metrics);
       CallOptions options =
           new CallOptions(false, CallOptions.NO_TIMEOUT, CallOptions.token(exchange));
-      return Call.start(port, exchange, page, page.method(), options);
+      return Call.start(exchange, page, page.method(), options);
     }
     var _ =
         path.equals("/version")

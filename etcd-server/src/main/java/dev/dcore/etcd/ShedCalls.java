@@ -56,10 +56,10 @@ final class ShedCalls {
 
   void add(ChannelHandlerContext ctx, Http2Stream stream, Method method) {
     if (unanswered.isEmpty()) {
-      connection.port().later(() -> answer(ctx));
+      connection.port.later(() -> answer(ctx));
     }
     unanswered.add(stream.headersSent(false));
-    EtcdMetrics.MethodMeters meters = connection.port().metrics().methodMeters(method);
+    EtcdMetrics.MethodMeters meters = connection.port.routes().metrics.methodMeters(method);
     if (meters != null) {
       meters.onShed();
     }
@@ -68,7 +68,7 @@ final class ShedCalls {
   private void answer(ChannelHandlerContext ctx) {
     List<Http2Stream> streams = unanswered;
     unanswered = new ArrayList<>();
-    connection.port().routes().service().onShed(streams.size());
+    connection.port.routes().service.onShed(streams.size());
     streams.removeIf(each -> each.state() == Http2Stream.State.CLOSED || each.isResetSent());
     if (tableResized) {
       for (Http2Stream each : streams) {

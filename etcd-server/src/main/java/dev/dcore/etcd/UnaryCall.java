@@ -55,7 +55,7 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   /// end halfway, and a lock is worth releasing even late.
   private CompletableFuture<A> startInTime(Q request) throws EtcdFailed {
     if (LockReleases.isRelease(request)) {
-      return call.releases().send(() -> start.start(call, request));
+      return call.port.routes().releases.send(() -> start.start(call, request));
     }
     long nanos = call.remainingNanos();
     boolean single =

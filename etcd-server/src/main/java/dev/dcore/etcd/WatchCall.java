@@ -5,8 +5,6 @@ import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.KeyValue;
-import dev.dcore.kernel.etcd.WatchEvent;
 import dev.dcore.kernel.etcd.WatchRequest;
 import dev.dcore.kernel.etcd.WatchResponse;
 import dev.dcore.node.etcd.EtcdService;
@@ -29,9 +27,6 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   /// The number of unsent bytes at which backpressure starts, enough to keep a fast client's socket
   /// busy. The last accepted response may exceed the limit.
   private static final long UNSENT_BYTES_MAX = 256 << 10;
-
-  /// The estimated overhead of a response or a key, in addition to its data.
-  private static final int OVERHEAD_BYTES = 64;
 
   private final Call call;
   private final EtcdService service;
@@ -166,7 +161,7 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   }
 
   private void setReserved(long bytes) {
-    call.changesBudget().add(bytes - reservedBytes);
+    call.port.changesBudget.add(bytes - reservedBytes);
     reservedBytes = bytes;
   }
 
@@ -178,8 +173,8 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
           setReserved(bytes);
           granted.complete(null);
         };
-    if (reservedBytes == 0 && bytes > 0 && call.changesBudget().isContended()) {
-      call.changesBudget().whenMemoryAvailable(() -> call.unlessEnded(grant));
+    if (reservedBytes == 0 && bytes > 0 && call.port.changesBudget.isContended()) {
+      call.port.changesBudget.whenMemoryAvailable(() -> call.unlessEnded(grant));
     } else {
       grant.run();
     }
@@ -194,7 +189,7 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
 
   @Override
   public void send(WatchResponse response) {
-    long size = size(response);
+    long size = EtcdWatchStream.bytes(response);
     unsentBytes.addAndGet(size);
     call.later(() -> call.whenMemoryAvailable(size, () -> deliver(response, size)));
   }
@@ -217,17 +212,5 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
     if (previousUnsent >= UNSENT_BYTES_MAX && previousUnsent - size < UNSENT_BYTES_MAX) {
       stream().resume();
     }
-  }
-
-  private static long size(WatchResponse response) {
-    long size = OVERHEAD_BYTES;
-    for (WatchEvent each : response.events()) {
-      size += size(each.kv()) + size(each.prevKv());
-    }
-    return size;
-  }
-
-  private static long size(@Nullable KeyValue kv) {
-    return kv == null ? 0 : (long) OVERHEAD_BYTES + kv.key().length + kv.value().length;
   }
 }

@@ -153,15 +153,7 @@ public final class ElectionObserver implements AutoCloseable {
       return true;
     }
     if (!event.deleted()) {
-      KeyValue kv =
-          new KeyValue(
-              item.key(),
-              item.value(),
-              item.createRevision(),
-              item.revision(),
-              item.version(),
-              item.lease());
-      report(new Leader(revision, kv));
+      report(new Leader(revision, WatchEvents.keyValue(item)));
     }
     return !event.deleted();
   }

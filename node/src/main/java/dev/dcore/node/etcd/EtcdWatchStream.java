@@ -3,6 +3,7 @@ package dev.dcore.node.etcd;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.WatchEvent;
 import dev.dcore.kernel.etcd.WatchRequest;
 import dev.dcore.kernel.etcd.WatchResponse;
 import dev.dcore.kernel.store.FeedMessages.Notice;
@@ -120,6 +121,15 @@ public final class EtcdWatchStream implements AutoCloseable {
         new EtcdWatchStream(replica, calls::revision, events, totalWatches, progressInterval, sink);
     stream.whenDone(calls.supported().thenCompose(_ -> ChangeFeed.open(replica)), stream::onOpened);
     return stream;
+  }
+
+  /// Estimates the size of a response on the wire.
+  public static long bytes(WatchResponse response) {
+    long bytes = WatchEvents.OVERHEAD_BYTES;
+    for (WatchEvent each : response.events()) {
+      bytes += WatchEvents.bytes(each);
+    }
+    return bytes;
   }
 
   /// Accepts the client's next request.

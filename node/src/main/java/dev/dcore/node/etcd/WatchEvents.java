@@ -21,8 +21,8 @@ final class WatchEvents {
   /// limit, and clients accept responses of that size too.
   private static final long FRAGMENT_BYTES_MAX = 1_536 << 10;
 
-  /// An upper bound on the wire size of a key's numeric fields and framing.
-  private static final int KEY_OVERHEAD_BYTES = 64;
+  /// An upper bound on the wire size of the numeric fields and framing of a key or a response.
+  static final int OVERHEAD_BYTES = 64;
 
   /// Caches the last conversion, so that streams that receive the same notices share it.
   /// Thread-safe.
@@ -104,16 +104,16 @@ final class WatchEvents {
     return responses;
   }
 
-  private static long bytes(WatchEvent event) {
+  static long bytes(WatchEvent event) {
     KeyValue previous = event.prevKv();
     return bytes(event.kv()) + (previous == null ? 0 : bytes(previous));
   }
 
   private static long bytes(KeyValue kv) {
-    return (long) KEY_OVERHEAD_BYTES + kv.key().length + kv.value().length;
+    return (long) OVERHEAD_BYTES + kv.key().length + kv.value().length;
   }
 
-  private static KeyValue keyValue(KvItem item) {
+  static KeyValue keyValue(KvItem item) {
     long created = item.version() == 0 ? 0 : item.createRevision();
     return new KeyValue(
         item.key(), item.value(), created, item.revision(), item.version(), item.lease());
