@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import dev.dcore.io.http.server.ClientConnection;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.platform.ClientMemory;
+import dev.dcore.io.transport.LoopThread;
 import dev.dcore.kernel.etcd.EtcdError.Code;
 import dev.dcore.node.security.CredentialExpiries;
 import io.netty.buffer.ByteBuf;
@@ -406,9 +407,6 @@ final class Connection extends ClientConnection {
   /// Closes at once, without waiting for calls or for unsent bytes.
   @Override
   public void close() {
-    ChannelHandlerContext first = channel.pipeline().firstContext();
-    if (first != null) {
-      var _ = first.close();
-    }
+    LoopThread.drop(channel);
   }
 }

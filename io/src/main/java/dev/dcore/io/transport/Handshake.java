@@ -70,7 +70,7 @@ final class Handshake extends ChannelInboundHandlerAdapter {
       ctx.fireExceptionCaught(cause);
     } else {
       LoopThread.escalate(cause);
-      NettyTransport.drop(ctx.channel());
+      LoopThread.drop(ctx.channel());
     }
   }
 

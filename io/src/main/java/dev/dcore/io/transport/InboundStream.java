@@ -64,7 +64,7 @@ final class InboundStream extends LengthFieldBasedFrameDecoder {
   /// memory.
   void close() {
     deregister();
-    NettyTransport.drop(channel);
+    LoopThread.drop(channel);
   }
 
   private void deregister() {

@@ -267,6 +267,13 @@ public final class LoopThread implements Loop {
     }
   }
 
+  /// Closes a connection at once. It bypasses the TLS handler, which would wait for the peer to
+  /// read.
+  public static void drop(Channel channel) {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    var _ = first == null ? channel.close() : first.close();
+  }
+
   /// Returns a handler that initialises each channel once, on its loop.
   public static ChannelInitializer<Channel> preparing(Consumer<Channel> preparation) {
     return new ChannelInitializer<>() {

@@ -11,7 +11,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -271,13 +270,6 @@ public final class NettyTransport implements NodeTransport {
     }
   }
 
-  /// Closes a connection at once. It bypasses the TLS handler, which would wait for the peer to
-  /// read.
-  static void drop(Channel channel) {
-    ChannelHandlerContext first = channel.pipeline().firstContext();
-    var _ = first == null ? channel.close() : first.close();
-  }
-
   void refuse(Address peer, String reason) {
     if (!closed) {
       refusals.refused(peer, reason);
@@ -433,7 +425,7 @@ public final class NettyTransport implements NodeTransport {
       pipeline.addLast(new FirstByte(this, stream));
     }
     if (webSockets) {
-      WebSockets.accept(pipeline, new WebSocketReceiver(this, id));
+      WebSockets.accept(pipeline, this, id);
     }
     pipeline.addLast(stream);
   }
@@ -518,7 +510,7 @@ public final class NettyTransport implements NodeTransport {
     connecting.addListener(
         (ChannelFuture connected) -> {
           if (connected.isSuccess() && neighbor != null && !neighbor.greet(connected.channel())) {
-            drop(connected.channel());
+            LoopThread.drop(connected.channel());
             stream.fail("the peer closed the stream");
           } else if (!needsHandshake || !connected.isSuccess()) {
             stream.onConnect(connected);

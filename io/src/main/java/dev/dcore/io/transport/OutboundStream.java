@@ -133,7 +133,7 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   /// first result counts, and later connections are closed.
   void onConnect(ChannelFuture connecting) {
     if (state != State.OPENING) {
-      NettyTransport.drop(connecting.channel());
+      LoopThread.drop(connecting.channel());
     } else if (connecting.isSuccess()) {
       state = State.OPEN;
       Channel connected = connecting.channel();
@@ -198,7 +198,7 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
     outbox.clear();
     unsentBytes = 0;
     if (channel != null) {
-      NettyTransport.drop(channel);
+      LoopThread.drop(channel);
     }
   }
 
