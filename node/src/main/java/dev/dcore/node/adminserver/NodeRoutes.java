@@ -29,16 +29,12 @@ final class NodeRoutes {
   private final Node node;
   private final List<Feature> features;
 
-  private NodeRoutes(Node node, List<Feature> features) {
+  NodeRoutes(Node node, List<Feature> features) {
     this.node = node;
     this.features = features;
   }
 
-  static void serve(Node node, List<Feature> features, RouteTable routes) {
-    new NodeRoutes(node, features).serve(routes);
-  }
-
-  private void serve(RouteTable routes) {
+  void serve(RouteTable routes) {
     Server members = routes.server("members");
     members.serve(MembersApi.STATUS, _ -> status(routes.facts()));
     members.respond(MembersApi.LEAVE, (_, _) -> leave());

@@ -1,5 +1,6 @@
 package dev.dcore.node.adminserver;
 
+import dev.dcore.io.coordinators.Holding;
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.Request;
@@ -18,6 +19,7 @@ import dev.dcore.node.audit.Actor;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.audit.AuditFeature;
 import dev.dcore.node.audit.AuditLog;
+import dev.dcore.node.base.InheritedGrants;
 import dev.dcore.node.base.ProofApi;
 import dev.dcore.node.base.Unfinished;
 import dev.dcore.node.context.Feature;
@@ -31,6 +33,8 @@ import dev.dcore.node.json.JsonLine;
 import dev.dcore.node.monitoring.AgentMetrics;
 import dev.dcore.node.security.Access;
 import dev.dcore.node.security.SecurityFeature;
+import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.store.StoreId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -63,7 +67,6 @@ public final class RouteTable extends Routes {
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
   private static final int FORBIDDEN = 403;
-
   private static final int INTERNAL_ERROR = 500;
 
   private final Access access;
@@ -71,25 +74,22 @@ public final class RouteTable extends Routes {
   private final AgentFacts facts;
   private final AgentMetrics metrics;
   private final InFlight inFlight;
-  private final RequestGrants grants;
+  private final StoreFeature store;
   private final Map<String, Map<String, Entry>> byPath = new LinkedHashMap<>();
   private final Map<Endpoint<?, ?>, String> featureByEndpoint = new LinkedHashMap<>();
   final LocalCalls local = new LocalCalls();
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
 
-  private RouteTable(
-      Access access,
-      AuditLog audit,
-      AgentFacts facts,
-      AgentMetrics metrics,
-      InFlight inFlight,
-      RequestGrants grants) {
-    this.grants = grants;
-    this.inFlight = inFlight;
-    this.access = access;
-    this.audit = audit;
+  private RouteTable(Node node, List<Feature> features, String token, AgentFacts facts) {
+    this.access = SecurityFeature.of(features).access(token);
+    this.metrics = new AgentMetrics(node);
+    this.inFlight = new InFlight(node.name(), node::phase);
+    var _ = node.onStop(inFlight::finish);
+    this.audit = AuditFeature.logOf(features);
     this.facts = facts;
-    this.metrics = metrics;
+    this.store =
+        (StoreFeature)
+            features.stream().filter(StoreFeature.class::isInstance).findFirst().orElseThrow();
   }
 
   /// Builds the table of all routes of a node. Implements [AdminServer#routes].
@@ -99,27 +99,17 @@ public final class RouteTable extends Routes {
       String token,
       AgentFacts facts,
       List<Routes.Subject> extraRoutes) {
-    Access access = SecurityFeature.of(features).access(token);
-    AgentMetrics metrics = new AgentMetrics(node);
-    InFlight inFlight = new InFlight(node.name(), node::phase);
-    var _ = node.onStop(inFlight::finish);
-    RouteTable routes =
-        new RouteTable(
-            access,
-            AuditFeature.logOf(features),
-            facts,
-            metrics,
-            inFlight,
-            RequestGrants.of(features));
-    routes.server().serve(AgentApi.PROOF, routes::prove);
-    NodeRoutes.serve(node, features, routes);
+    RouteTable routes = new RouteTable(node, features, token, facts);
+    Server agent = routes.server("agent");
+    agent.serve(AgentApi.PROOF, routes::prove);
+    new NodeRoutes(node, features).serve(routes);
     for (Feature feature : features) {
       if (feature instanceof Served served) {
         String packageName = feature.getClass().getPackageName();
         served.serve(routes.server(packageName.substring(packageName.lastIndexOf('.') + 1)));
       }
     }
-    routes.server().respond(OpenApi.DOCUMENT, (_, _) -> Routes.json(routes.openApi()));
+    agent.respond(OpenApi.DOCUMENT, (_, _) -> Routes.json(OpenApi.of(routes.featureByEndpoint)));
     extraRoutes.forEach(each -> each.register(node, routes));
     return routes;
   }
@@ -215,11 +205,6 @@ public final class RouteTable extends Routes {
     return route;
   }
 
-  /// Returns the server for endpoints that belong to no feature.
-  Server server() {
-    return server("agent");
-  }
-
   /// Returns a server through which a feature registers its endpoints.
   ///
   /// @param subject the feature's name, under which the API reference lists the endpoints
@@ -245,10 +230,6 @@ public final class RouteTable extends Routes {
     public void confirm() throws RequestRefused {
       access.confirm();
     }
-  }
-
-  JsonObject openApi() {
-    return OpenApi.of(featureByEndpoint);
   }
 
   private void add(Endpoint<?, ?> endpoint, BodyHandler handler) {
@@ -384,7 +365,7 @@ public final class RouteTable extends Routes {
       Server.require(caller.refusal(route.role));
     }
     try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"));
-        Subscription _ = grants.enter(request)) {
+        Subscription _ = enterGrants(request)) {
       byte[] body = route.bodyStreamed ? new byte[0] : request.body(route.bodyBytesMax);
       // Validate the token again. A client can send the body arbitrarily slowly, so the token may
       // have expired or been revoked in the meantime.
@@ -398,6 +379,26 @@ public final class RouteTable extends Routes {
       boolean revoked = caller.isGuarded() && e.code() == ErrorCode.PERMISSION_DENIED;
       throw revoked ? new RequestRefused(FORBIDDEN, e.sentence()) : e;
     }
+  }
+
+  /// Makes the calling thread's writes a holder's until the result is closed, if the request names
+  /// [InheritedGrants].
+  private Subscription enterGrants(Request request) throws RequestRefused {
+    String grants = request.header(InheritedGrants.HEADER);
+    if (grants == null || request.method().equals("GET")) {
+      return () -> {};
+    }
+    try {
+      var _ = InheritedGrants.fence(grants, InheritedGrants.UNKNOWN_STORE);
+    } catch (IllegalArgumentException e) {
+      throw new RequestRefused(BAD_REQUEST, String.valueOf(e.getMessage()));
+    }
+    // Only a write looks up the store's id, so that a lease's renewal does not wait for it.
+    Holding holding =
+        Holding.inherit(
+            store.sharedKeyValues().store(),
+            () -> InheritedGrants.fence(grants, StoreId.of(store)));
+    return holding::exit;
   }
 
   @Override

@@ -214,7 +214,7 @@ final class EtcdCalls {
   }
 
   /// Executes a command that exceeds etcd's default limits. It first checks that the store supports
-  /// this, because a leader of an earlier release would reject the command without a useful reason.
+  /// this, because a store at a lower version would reject the command without a useful reason.
   private CompletableFuture<EtcdResponse> executeOversized(byte[] body, BooleanSupplier abandoned) {
     byte[] question = EtcdMessages.QUERIES.encode(new EtcdRequest.Supported());
     var send = Pass.carried(() -> submit(EtcdMessages.oversized(body)));
@@ -418,7 +418,7 @@ final class EtcdCalls {
 
   /// Returns a future that completes once the replicated state shows that all replicas support
   /// etcd's requests. Starts the check if necessary. No request is sent before the check succeeds,
-  /// because a leader of an earlier release would reject it without a useful reason.
+  /// because a store at a lower version would reject it without a useful reason.
   ///
   /// The check is a linearizable read. As in etcd, a restarted node therefore serves no reads, not
   /// even serializable ones, until it has caught up.

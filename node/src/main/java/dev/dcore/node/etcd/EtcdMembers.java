@@ -93,8 +93,8 @@ public final class EtcdMembers {
   private final ReplicaClient replica;
   private final LongSupplier highestRevisionSent;
 
-  /// A hash of the cluster's label (its name). Release 0.3 used it as the cluster ID, so stores
-  /// that have run that release keep reporting it.
+  /// A hash of the cluster's label (its name). It is the cluster ID of a store whose stored ID is
+  /// marked [EtcdResponse.ClusterId#fromLabel].
   private final long labelId;
 
   private final NodeId self;
