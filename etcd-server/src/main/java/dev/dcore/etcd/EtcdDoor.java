@@ -136,11 +136,7 @@ public final class EtcdDoor implements AutoCloseable {
   }
 
   private static SecurityFeature security(Node node) {
-    return MemberNode.of(node).features().stream()
-        .filter(SecurityFeature.class::isInstance)
-        .map(SecurityFeature.class::cast)
-        .findFirst()
-        .orElseThrow();
+    return SecurityFeature.of(MemberNode.of(node).features());
   }
 
   private static Supplier<Tls> certificates(Node node) {

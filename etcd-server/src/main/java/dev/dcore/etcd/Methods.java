@@ -44,7 +44,7 @@ final class Methods {
     this.responses = new Responses(service);
     addKeys();
     addLeases();
-    addLocks();
+    addLocks(service.elections());
     addElections(service.elections());
     addMaintenance(service.members());
     addHealth(readiness);
@@ -192,18 +192,18 @@ final class Methods {
             call -> new KeepAliveCall(call, service, responses)));
   }
 
-  private void addLocks() {
+  private void addLocks(EtcdElections elections) {
     add(
         "v3lockpb.Lock/Lock",
         "lock/lock",
         Wire.LockRequest.getDefaultInstance(),
-        (_, in) -> service.locks().lock(in.getName().toByteArray(), in.getLease()),
+        (_, in) -> elections.lock(in.getName().toByteArray(), in.getLease()),
         responses::locked);
     add(
         "v3lockpb.Lock/Unlock",
         "lock/unlock",
         Wire.UnlockRequest.getDefaultInstance(),
-        (_, in) -> service.locks().unlock(in.getKey().toByteArray()),
+        (_, in) -> elections.unlock(in.getKey().toByteArray()),
         responses::done);
   }
 

@@ -9,7 +9,6 @@ import dev.dcore.kernel.etcd.WatchEvent;
 import dev.dcore.kernel.etcd.WatchResponse;
 import dev.dcore.node.base.LastResult;
 import dev.dcore.node.etcd.EtcdElections;
-import dev.dcore.node.etcd.EtcdLocks;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
 import java.util.List;
@@ -144,7 +143,7 @@ final class Responses {
     return out.build();
   }
 
-  Wire.LockResponse locked(EtcdLocks.Locked in) {
+  Wire.LockResponse locked(EtcdElections.Elected in) {
     return Wire.LockResponse.newBuilder()
         .setHeader(header(in.revision()))
         .setKey(bytes(in.key()))

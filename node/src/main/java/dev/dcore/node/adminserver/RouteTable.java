@@ -41,7 +41,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -75,7 +74,7 @@ public final class RouteTable extends Routes {
   private final AgentMetrics metrics;
   private final InFlight inFlight;
   private final StoreFeature store;
-  private final Map<String, Map<String, Entry>> byPath = new LinkedHashMap<>();
+  final Map<String, Map<String, Entry>> byPath = new LinkedHashMap<>();
   private final Map<Endpoint<?, ?>, String> featureByEndpoint = new LinkedHashMap<>();
   final LocalCalls local = new LocalCalls();
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
@@ -243,16 +242,6 @@ public final class RouteTable extends Routes {
     route.isUpkeep = endpoint::isUpkeep;
     route.servedWhileLeaving = endpoint.isServedWhileLeaving();
     route.bodyStreamed = endpoint.isBodyStreamed();
-  }
-
-  /// Returns a map from each route, as `METHOD PATH`, to its parameter names.
-  Map<String, List<String>> parameters() {
-    Map<String, List<String>> parameterNames = new TreeMap<>();
-    byPath.forEach(
-        (path, methods) ->
-            methods.forEach(
-                (method, route) -> parameterNames.put(method + " " + path, route.parameters)));
-    return parameterNames;
   }
 
   @Override

@@ -19,16 +19,17 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchOptions;
+import dev.dcore.node.etcd.EtcdElections.Elected;
+import dev.dcore.node.etcd.EtcdElections.LeaderKey;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The waiting queue behind [EtcdLocks] and [EtcdElections]. It uses the same keys as the recipes
-/// in etcd's client libraries, so both can contend for the same lock. Thread-safe.
+/// The waiting queue behind the locks and elections of [EtcdElections]. It uses the same keys as
+/// the recipes in etcd's client libraries, so both can contend for the same lock. Thread-safe.
 ///
 /// Each contender puts the key `name/lease`. The oldest key wins, and every other contender watches
 /// only its predecessor's key.
@@ -36,15 +37,9 @@ final class Contenders {
   /// The TTL of the lease that is granted to a contender that has none, as in etcd.
   private static final long TTL_SECONDS = 60;
 
-  /// A contender's place in the queue.
-  ///
-  /// @param createRevision the create revision of the contender's key, which orders the queue
-  /// @param revision the store revision at which the key was found to be first in the queue
-  record Position(long revision, byte[] key, long createRevision, long lease) {}
-
   private final EtcdCalls calls;
   private final KvStore watches;
-  private final Set<Contender<?>> waiting = new OrderedSet<>();
+  private final Set<Contender> waiting = new OrderedSet<>();
 
   /// The exception used to end a wait if the client can resume it with another call. Unlike other
   /// failures, it leaves the contender's key in the queue.
@@ -66,13 +61,9 @@ final class Contenders {
   ///
   /// @param value the key's value, or null to keep the value of an existing key
   /// @param keyDeletedError the error to report if the key is deleted during the wait
-  <T> CompletableFuture<T> contend(
-      byte[] name,
-      long lease,
-      byte @Nullable [] value,
-      EtcdError keyDeletedError,
-      Function<Position, T> result) {
-    Contender<T> contender = new Contender<>(name, lease != 0, value, keyDeletedError, result);
+  CompletableFuture<Elected> contend(
+      byte[] name, long lease, byte @Nullable [] value, EtcdError keyDeletedError) {
+    Contender contender = new Contender(name, lease != 0, value, keyDeletedError);
     if (lease == 0) {
       contender.then(calls.grant(0, TTL_SECONDS), granted -> contender.join(granted.id()));
     } else {
@@ -156,8 +147,8 @@ final class Contenders {
   }
 
   /// One lock or campaign call. It is a chain of asynchronous steps, with one in flight at a time.
-  private final class Contender<T> {
-    private final CompletableFuture<T> outcome = new CompletableFuture<>();
+  private final class Contender {
+    private final CompletableFuture<Elected> outcome = new CompletableFuture<>();
     private final byte[] name;
 
     /// Whether the client knows the lease, and so can take the key over with another call.
@@ -165,7 +156,6 @@ final class Contenders {
 
     private final byte @Nullable [] value;
     private final EtcdError keyDeletedError;
-    private final Function<Position, T> result;
     private volatile KvStore.@Nullable Batches<KvUpdate> watch;
 
     /// The revision of the last watch update, which is the lowest starting point for the next
@@ -181,17 +171,11 @@ final class Contenders {
     /// available once the contender has joined the queue.
     private final CompletableFuture<Txn> leaveTxn = new CompletableFuture<>();
 
-    Contender(
-        byte[] name,
-        boolean resumable,
-        byte @Nullable [] value,
-        EtcdError keyDeletedError,
-        Function<Position, T> result) {
+    Contender(byte[] name, boolean resumable, byte @Nullable [] value, EtcdError keyDeletedError) {
       this.name = name;
       this.resumable = resumable;
       this.value = value;
       this.keyDeletedError = keyDeletedError;
-      this.result = result;
       waiting.add(this);
       var _ =
           outcome.whenComplete(
@@ -216,12 +200,12 @@ final class Contenders {
       long joined = response.revision();
       long createRevision =
           response.succeeded() ? joined : rangeResult(response, 2).getFirst().createRevision();
-      Position position = new Position(joined, key, createRevision, lease);
-      leaveTxn.complete(leave(position, joined));
+      LeaderKey own = new LeaderKey(name, key, createRevision, lease);
+      leaveTxn.complete(leave(own, joined));
       if (rangeResult(response, 1).getFirst().createRevision() == createRevision) {
-        outcome.complete(result.apply(position));
+        outcome.complete(new Elected(joined, own));
       } else {
-        findPredecessor(position);
+        findPredecessor(own);
       }
     }
 
@@ -233,8 +217,8 @@ final class Contenders {
     ///
     /// - A later call has taken the key over, which changed its mod revision.
     /// - An earlier call created the key, and the key is first in the queue.
-    private Txn leave(Position position, long joined) {
-      Op delete = EtcdRequest.DeleteRange.of(position.key);
+    private Txn leave(LeaderKey own, long joined) {
+      Op delete = EtcdRequest.DeleteRange.of(own.key());
       KeyRange queue = queue(name);
       Compare isFirst =
           new Compare(
@@ -242,44 +226,37 @@ final class Contenders {
               Objects.requireNonNull(queue.to()),
               Compare.Target.CREATE,
               Compare.Result.GREATER,
-              position.createRevision - 1,
+              own.rev() - 1,
               new byte[0]);
       Op step =
-          position.createRevision == joined
-              ? delete
-              : new Txn(List.of(isFirst), List.of(), List.of(delete));
+          own.rev() == joined ? delete : new Txn(List.of(isFirst), List.of(), List.of(delete));
       return new Txn(
-          List.of(Compare.equal(position.key, Compare.Target.MOD, joined)),
-          List.of(step),
-          List.of());
+          List.of(Compare.equal(own.key(), Compare.Target.MOD, joined)), List.of(step), List.of());
     }
 
-    private void findPredecessor(Position position) {
+    private void findPredecessor(LeaderKey own) {
       if (!outcome.isDone()) {
-        Range predecessor = byCreation(name, SortOrder.DESCEND, position.createRevision - 1);
+        Range predecessor = byCreation(name, SortOrder.DESCEND, own.rev() - 1);
         then(
-            calls.txn(ifCreatedAt(position.key, position.createRevision, predecessor)),
-            lookup -> onPredecessor(position, lookup));
+            calls.txn(ifCreatedAt(own.key(), own.rev(), predecessor)),
+            lookup -> onPredecessor(own, lookup));
       }
     }
 
-    private void onPredecessor(Position position, EtcdResponse.Txn lookup) {
+    private void onPredecessor(LeaderKey own, EtcdResponse.Txn lookup) {
       if (!lookup.succeeded()) {
         outcome.completeExceptionally(new EtcdFailed(keyDeletedError));
       } else if (rangeResult(lookup, 0).isEmpty()) {
-        outcome.complete(
-            result.apply(
-                new Position(
-                    lookup.revision(), position.key, position.createRevision, position.lease)));
+        outcome.complete(new Elected(lookup.revision(), own));
       } else {
         KeyRange predecessor = KvOp.only(rangeResult(lookup, 0).getFirst().key());
         then(
             watch(predecessor, Math.max(lookup.revision(), lastUpdateRevision)),
-            notices -> onWatching(position, notices));
+            notices -> onWatching(own, notices));
       }
     }
 
-    private void onWatching(Position position, KvStore.Batches<KvUpdate> notices) {
+    private void onWatching(LeaderKey own, KvStore.Batches<KvUpdate> notices) {
       watch = notices;
       if (rejectsWaits) {
         endWait();
@@ -293,7 +270,7 @@ final class Contenders {
           updates -> {
             updates.forEach(each -> lastUpdateRevision = each.revision());
             notices.end();
-            findPredecessor(position);
+            findPredecessor(own);
           });
     }
 

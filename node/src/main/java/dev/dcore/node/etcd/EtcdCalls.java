@@ -13,7 +13,6 @@ import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.etcd.LeaseUsage;
-import dev.dcore.kernel.pressure.Pressure;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.TooManyRequests;
@@ -363,10 +362,6 @@ final class EtcdCalls {
 
   private CompletableFuture<EtcdResponse> ask(byte[] query, ReadLevel level) {
     return replica.ask(query, level, timeout(), EtcdCalls::decode, EtcdCalls::failure);
-  }
-
-  void onShed(int count) {
-    var _ = replica.context().ask(new Pressure.Shed(count));
   }
 
   private Duration callersTimeout() {

@@ -7,8 +7,8 @@ import dev.dcore.kernel.etcd.KeyValue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Implements etcd's Election service. Its futures report errors in the same way as those of
-/// [EtcdService]. Thread-safe.
+/// Implements etcd's Election and Lock services. A lock is an election without a value. The futures
+/// report errors in the same way as those of [EtcdService]. Thread-safe.
 public final class EtcdElections {
   /// Identifies one term of leadership. The leader presents it in order to change its value or to
   /// resign.
@@ -16,7 +16,15 @@ public final class EtcdElections {
   /// @param rev the revision at which the leader's key was created
   public record LeaderKey(byte[] name, byte[] key, long rev, long lease) {}
 
-  public record Elected(long revision, LeaderKey leader) {}
+  /// A leadership or a lock that has been won.
+  ///
+  /// @param revision the revision at which the key was found to be first in the queue
+  public record Elected(long revision, LeaderKey leader) {
+    /// Returns the key that exists for as long as the leadership or the lock is held.
+    public byte[] key() {
+      return leader.key;
+    }
+  }
 
   /// The leader's key and the value that it has proclaimed.
   public record Leader(long revision, KeyValue kv) {}
@@ -29,20 +37,28 @@ public final class EtcdElections {
     this.contenders = contenders;
   }
 
+  /// Waits for the lock. Cancel the future to stop waiting.
+  ///
+  /// @param lease the ID of the lease whose expiry releases the lock, or 0 to grant a new
+  ///   one-minute lease
+  public CompletableFuture<Elected> lock(byte[] name, long lease) {
+    return contenders.contend(name, lease, null, EtcdError.SESSION_EXPIRED);
+  }
+
+  public CompletableFuture<EtcdResponse.Done> unlock(byte[] key) {
+    // Delete the lock's key, and give any failure the gRPC status that etcd would use.
+    return Contenders.withEtcdErrors(
+        calls
+            .write(EtcdRequest.DeleteRange.of(key), EtcdResponse.DeleteRange.class)
+            .thenApply(deleted -> new EtcdResponse.Done(deleted.revision())));
+  }
+
   /// Waits to become the leader. Cancel the future to withdraw.
   ///
   /// @param lease the ID of the lease whose expiry ends the leadership, or 0 to grant a new
   ///   one-minute lease
   public CompletableFuture<Elected> campaign(byte[] name, long lease, byte[] value) {
-    return contenders.contend(
-        name,
-        lease,
-        value,
-        EtcdError.ELECTION_NOT_LEADER,
-        winner ->
-            new Elected(
-                winner.revision(),
-                new LeaderKey(name, winner.key(), winner.createRevision(), winner.lease())));
+    return contenders.contend(name, lease, value, EtcdError.ELECTION_NOT_LEADER);
   }
 
   /// Changes the value that the leader publishes.

@@ -6,6 +6,7 @@ import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.pressure.Pressure;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
@@ -37,7 +38,6 @@ public final class EtcdService implements AutoCloseable {
   private final EtcdCalls calls;
   private final EtcdMembers members;
   private final Contenders contenders;
-  private final EtcdLocks locks;
   private final EtcdElections elections;
   private final LongAdder watches = new LongAdder();
   private final WatchEvents.Shared events = new WatchEvents.Shared();
@@ -52,7 +52,6 @@ public final class EtcdService implements AutoCloseable {
     this.members = new EtcdMembers(store.homeReplica(), label, this::revision);
     this.calls = new EtcdCalls(store, members::hasLeader, limits);
     this.contenders = new Contenders(calls, store.connectHome());
-    this.locks = new EtcdLocks(calls, contenders);
     this.elections = new EtcdElections(calls, contenders);
   }
 
@@ -116,7 +115,7 @@ public final class EtcdService implements AutoCloseable {
 
   /// Counts calls that were refused as overload before they reached this service.
   public void onShed(int count) {
-    calls.onShed(count);
+    var _ = store.homeReplica().context().ask(new Pressure.Shed(count));
   }
 
   /// Renews a lease. If the lease does not exist, the response has a time to live of 0.
@@ -186,10 +185,6 @@ public final class EtcdService implements AutoCloseable {
   /// Returns the number of watches in all streams.
   public long watchCount() {
     return watches.sum();
-  }
-
-  public EtcdLocks locks() {
-    return locks;
   }
 
   public EtcdElections elections() {

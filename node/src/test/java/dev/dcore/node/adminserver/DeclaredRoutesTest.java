@@ -92,7 +92,10 @@ final class DeclaredRoutesTest {
     Routes.Subject echo =
         (_, table) -> {
           RouteTable routes = (RouteTable) table;
-          shipped = new TreeSet<>(routes.parameters().keySet());
+          shipped = new TreeSet<>();
+          routes.byPath.forEach(
+              (path, methods) ->
+                  methods.keySet().forEach(method -> shipped.add(method + " " + path)));
           Server server = routes.server("test");
           server.serve(ECHO, asked -> asked);
           server.serve(FAILING_READ, asked -> fail(asked));

@@ -14,8 +14,8 @@ import dev.dcore.node.Node;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.etcd.ElectionObserver;
 import dev.dcore.node.etcd.EtcdElections;
+import dev.dcore.node.etcd.EtcdElections.Elected;
 import dev.dcore.node.etcd.EtcdElections.LeaderKey;
-import dev.dcore.node.etcd.EtcdLocks.Locked;
 import dev.dcore.node.etcd.EtcdService;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,13 +35,13 @@ class EtcdLocksTest {
     int leader = cluster.leader();
     EtcdService one = MemberNode.of(cluster.node(leader % 3 + 1)).etcd();
     EtcdService other = MemberNode.of(cluster.node((leader + 1) % 3 + 1)).etcd();
-    Locked first = lock(one, 26).get();
-    CompletableFuture<Locked> second = queued(other, 2, 2);
-    CompletableFuture<Locked> third = queued(one, 1, 3);
+    Elected first = lock(one, 26).get();
+    CompletableFuture<Elected> second = queued(other, 2, 2);
+    CompletableFuture<Elected> third = queued(one, 1, 3);
     assertEquals("name/1a", new String(first.key(), UTF_8));
     cluster.kill(leader);
 
-    one.locks().unlock(first.key()).get();
+    one.elections().unlock(first.key()).get();
 
     assertEquals("name/2", new String(second.get().key(), UTF_8));
     assertFalse(Awaited.within(A_WHILE, third::isDone));
@@ -52,17 +52,17 @@ class EtcdLocksTest {
   @Test
   void aCancelledWaiterLeavesTheQueueAndTheNextKeepsWaiting() throws Exception {
     EtcdService etcd = MemberNode.of(LocalCluster.start(1).node(1)).etcd();
-    Locked held = lock(etcd, 1).get();
-    CompletableFuture<Locked> cancelled = queued(etcd, 2, 2);
-    CompletableFuture<Locked> last = queued(etcd, 3, 3);
+    Elected held = lock(etcd, 1).get();
+    CompletableFuture<Elected> cancelled = queued(etcd, 2, 2);
+    CompletableFuture<Elected> last = queued(etcd, 3, 3);
 
     cancelled.cancel(false);
     lock(etcd, 4).cancel(false); // Before its key exists.
-    etcd.locks().lock(NAME, 1).cancel(false); // The holder's repeated call releases nothing.
+    etcd.elections().lock(NAME, 1).cancel(false); // The holder's repeated call releases nothing.
 
     assertFalse(Awaited.within(A_WHILE, last::isDone));
     assertEquals(2, contenders(etcd));
-    etcd.locks().unlock(held.key()).get();
+    etcd.elections().unlock(held.key()).get();
     assertEquals("name/3", new String(last.get().key(), UTF_8));
   }
 
@@ -71,19 +71,19 @@ class EtcdLocksTest {
     LocalCluster cluster = LocalCluster.start(3);
     int follower = cluster.leader() % 3 + 1;
     EtcdService etcd = MemberNode.of(cluster.node(cluster.leader())).etcd();
-    Locked held = lock(etcd, 1).get();
-    CompletableFuture<Locked> abandoned =
+    Elected held = lock(etcd, 1).get();
+    CompletableFuture<Elected> abandoned =
         queued(MemberNode.of(cluster.node(follower)).etcd(), 2, 2);
-    CompletableFuture<Locked> next = queued(etcd, 3, 3);
+    CompletableFuture<Elected> next = queued(etcd, 3, 3);
     cluster.cutOff(follower);
-    etcd.locks().unlock(held.key()).get();
-    Locked retried = etcd.locks().lock(NAME, 2).get();
+    etcd.elections().unlock(held.key()).get();
+    Elected retried = etcd.elections().lock(NAME, 2).get();
 
     abandoned.cancel(false);
     cluster.heal();
 
     assertFalse(Awaited.within(Duration.ofSeconds(10), next::isDone), "two hold the lock");
-    etcd.locks().unlock(retried.key()).get();
+    etcd.elections().unlock(retried.key()).get();
     next.get();
   }
 
@@ -91,8 +91,8 @@ class EtcdLocksTest {
   void aCancelledRetryLeavesTheQueue() throws Exception {
     EtcdService etcd = MemberNode.of(LocalCluster.start(1).node(1)).etcd();
     lock(etcd, 1).get();
-    CompletableFuture<Locked> first = queued(etcd, 2, 2);
-    CompletableFuture<Locked> retry = etcd.locks().lock(NAME, 2);
+    CompletableFuture<Elected> first = queued(etcd, 2, 2);
+    CompletableFuture<Elected> retry = etcd.elections().lock(NAME, 2);
     assertFalse(Awaited.within(A_WHILE, retry::isDone));
 
     first.cancel(false);
@@ -105,14 +105,14 @@ class EtcdLocksTest {
   @Test
   void aWaiterWhoseLeaseEndedDoesNotGetTheLock() throws Exception {
     EtcdService etcd = MemberNode.of(LocalCluster.start(1).node(1)).etcd();
-    Locked held = etcd.locks().lock(NAME, 0).get();
-    CompletableFuture<Locked> waiter = queued(etcd, 2, 2);
+    Elected held = etcd.elections().lock(NAME, 0).get();
+    CompletableFuture<Elected> waiter = queued(etcd, 2, 2);
 
     etcd.leaseRevoke(2).get();
-    etcd.locks().unlock(held.key()).get();
+    etcd.elections().unlock(held.key()).get();
 
     assertFails(EtcdError.SESSION_EXPIRED, waiter);
-    var refused = assertFails(EtcdError.LEASE_NOT_FOUND, etcd.locks().lock(NAME, 2));
+    var refused = assertFails(EtcdError.LEASE_NOT_FOUND, etcd.elections().lock(NAME, 2));
     assertEquals(EtcdError.Code.UNKNOWN, refused.code());
   }
 
@@ -121,16 +121,16 @@ class EtcdLocksTest {
     Node node = LocalCluster.start(1).node(1);
     EtcdService closing = MemberNode.of(node).etcd();
     EtcdService other = MemberNode.of(node).etcd();
-    Locked held = lock(other, 1).get();
-    CompletableFuture<Locked> second = queued(closing, 2, 2);
-    CompletableFuture<Locked> third = queued(other, 3, 3);
+    Elected held = lock(other, 1).get();
+    CompletableFuture<Elected> second = queued(closing, 2, 2);
+    CompletableFuture<Elected> third = queued(other, 3, 3);
 
     closing.close();
 
     assertFails(EtcdError.TIMEOUT, second);
-    assertFails(EtcdError.STOPPED, closing.locks().lock(NAME, 3));
-    other.locks().unlock(held.key()).get();
-    other.locks().lock(NAME, 2).get();
+    assertFails(EtcdError.STOPPED, closing.elections().lock(NAME, 3));
+    other.elections().unlock(held.key()).get();
+    other.elections().lock(NAME, 2).get();
     assertFalse(third.isDone());
   }
 
@@ -140,7 +140,7 @@ class EtcdLocksTest {
     int follower = cluster.leader() % 3 + 1;
     EtcdService other = MemberNode.of(cluster.node(cluster.leader())).etcd();
     lock(other, 1).get();
-    CompletableFuture<Locked> waiter = queued(MemberNode.of(cluster.node(follower)).etcd(), 2, 2);
+    CompletableFuture<Elected> waiter = queued(MemberNode.of(cluster.node(follower)).etcd(), 2, 2);
     assertFalse(Awaited.within(A_WHILE, waiter::isDone));
 
     cluster.node(follower).close();
@@ -207,14 +207,14 @@ class EtcdLocksTest {
     assertEquals("a", value(seen));
   }
 
-  private static CompletableFuture<Locked> lock(EtcdService etcd, long lease) throws Exception {
+  private static CompletableFuture<Elected> lock(EtcdService etcd, long lease) throws Exception {
     etcd.leaseGrant(lease, 600).get();
-    return etcd.locks().lock(NAME, lease);
+    return etcd.elections().lock(NAME, lease);
   }
 
-  private static CompletableFuture<Locked> queued(EtcdService etcd, long lease, long place)
+  private static CompletableFuture<Elected> queued(EtcdService etcd, long lease, long place)
       throws Exception {
-    CompletableFuture<Locked> call = lock(etcd, lease);
+    CompletableFuture<Elected> call = lock(etcd, lease);
     assertEquals(place, Awaited.value(() -> contenders(etcd), count -> count == place));
     return call;
   }

@@ -152,7 +152,7 @@ class EtcdServiceTest {
         EtcdService etcd = MemberNode.of(cluster.node(1)).etcd();
         for (int i = 0; i < 10; i++) {
           assertTrue(ids.add(etcd.leaseGrant(0, 60).get().id()));
-          etcd.locks().lock(utf8("lock" + i), 0).get();
+          etcd.elections().lock(utf8("lock" + i), 0).get();
         }
         ids.addAll(etcd.leaseList().get().ids());
       }
