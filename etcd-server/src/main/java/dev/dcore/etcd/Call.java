@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One call of a [Method] of etcd's API. It decodes requests, has the [Gate] authorize them, passes
-/// them to the method's handler, and charges their memory to the [Budget].
+/// One call of a [Method] of etcd's API. It decodes requests, has the [Authorizer] check them,
+/// passes them to the method's handler, and charges their memory to the [Budget].
 ///
 /// The [Port] is the server endpoint that accepted the call. It checks all its calls periodically,
 /// and each such check is a *sweep*. This class is confined to the port's event loop, except for
@@ -37,7 +37,7 @@ final class Call {
   private final boolean requiresLeader;
   private final long timeoutNanos;
   private final EtcdMetrics.@Nullable MethodMeters methodMeters;
-  private final Gate gate;
+  private final Authorizer authorizer;
   private final long startNanos = System.nanoTime();
   private Method.@Nullable Handler handler;
   private @Nullable Future<?> deadline;
@@ -79,7 +79,7 @@ final class Call {
     this.methodMeters = port.routes().metrics.methodMeters(method);
     this.audit = new CallAudit(port.routes().audit, exchange.connection().caller(), method.name());
     this.requiresLeader = options.requiresLeader();
-    this.gate = new Gate(this, exchange.connection(), method.need(), options.token());
+    this.authorizer = new Authorizer(this, exchange.connection(), method.need(), options.token());
   }
 
   static Call start(Exchange exchange, Encoding encoding, Method method, CallOptions options) {
@@ -162,7 +162,7 @@ final class Call {
 
   private void admit(Message request, Method.Handler currentHandler) {
     authorizing = true;
-    gate.admit(
+    authorizer.admit(
         request,
         () -> onAdmitted(request, currentHandler),
         denial -> {
@@ -234,22 +234,22 @@ final class Call {
         : Math.max(0, timeoutNanos - (System.nanoTime() - startNanos));
   }
 
-  /// Returns the identity of the caller, once the request is authorized. See [Gate#identity].
+  /// Returns the identity of the caller, once the request is authorized. See [Authorizer#identity].
   Identity identity() {
-    return gate.identity();
+    return authorizer.identity();
   }
 
   /// Sends an authorized request to the store, which refuses it if the authorization has become
-  /// outdated. See [Gate#attempt].
-  <A> CompletableFuture<A> attempt(Message request, Gate.Start<A> start) {
-    return gate.attempt(request, start);
+  /// outdated. See [Authorizer#attempt].
+  <A> CompletableFuture<A> attempt(Message request, Authorizer.Start<A> start) {
+    return authorizer.attempt(request, start);
   }
 
   /// Rechecks a long-lived call, and ends it if the caller's permissions were revoked.
   void review() {
     Method.Handler current = handler;
-    if (!finished && current != null && current.isLongLived() && gate.review()) {
-      current.onRightsChanged(gate.identity());
+    if (!finished && current != null && current.isLongLived() && authorizer.review()) {
+      current.onRightsChanged(authorizer.identity());
     }
   }
 

@@ -123,7 +123,7 @@ final class Connection extends ClientConnection {
     Tls tls = port.tls();
     if (tls != null) {
       refusal = new Status(Code.UNAUTHENTICATED, "dcore: the client presented no certificate");
-      encryption = Handshake.newHandler(tls, port.options());
+      encryption = ServerTls.newHandler(tls, port.options());
       channel.pipeline().addLast(port.connections.pace(this, encryption), encryption);
     }
     channel.pipeline().addLast(new ProtocolDetector(), this);

@@ -85,7 +85,7 @@ final class LockReleases {
 
   /// Sends a release to the store. If the store sheds it, sends it again with priority. The first
   /// attempt has none, so that it overtakes no earlier write without need.
-  <A> CompletableFuture<A> send(Gate.Start<A> start) throws EtcdFailed {
+  <A> CompletableFuture<A> send(Authorizer.Start<A> start) throws EtcdFailed {
     CompletableFuture<A> first = start.start();
     if (!spared.tryAcquire()) {
       return first;

@@ -137,8 +137,8 @@ final class Methods {
   }
 
   /// Revokes a lease. The audit log needs the lease's keys, so they are read first, unless the
-  /// [Gate] has already read them to check permissions. The revocation proceeds even if that read
-  /// fails.
+  /// [Authorizer] has already read them to check permissions. The revocation proceeds even if that
+  /// read fails.
   private CompletableFuture<EtcdResponse.Done> revoke(Call call, long lease) {
     if (call.audit.hasLeaseKeys()) {
       return service.leaseRevoke(lease).copy();

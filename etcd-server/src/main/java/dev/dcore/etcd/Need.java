@@ -1,6 +1,6 @@
 package dev.dcore.etcd;
 
-/// Who may call a [Method] of etcd's API. The [Gate] checks it with [Demands].
+/// Who may call a [Method] of etcd's API. The [Authorizer] checks it with [PermissionCheck].
 enum Need {
   /// Anyone. Used for health probes and logins.
   NOTHING,

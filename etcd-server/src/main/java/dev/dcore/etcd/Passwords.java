@@ -23,7 +23,7 @@ final class Passwords implements AutoCloseable {
     T run() throws EtcdFailed;
   }
 
-  private final Attempts attempts = new Attempts();
+  private final LoginLimiter attempts = new LoginLimiter();
   private final ThreadPoolExecutor threads;
 
   Passwords() {

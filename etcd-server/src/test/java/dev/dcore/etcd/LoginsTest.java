@@ -36,8 +36,8 @@ class LoginsTest {
   @Test
   void failuresHoldBackOnlyTheirAddressAndAreForgiven() {
     InetAddress one = InetAddress.ofLiteral("127.0.0.1");
-    Attempts attempts = new Attempts();
-    for (int i = 0; i < Attempts.FAILURES_PER_NAME; i++) {
+    LoginLimiter attempts = new LoginLimiter();
+    for (int i = 0; i < LoginLimiter.FAILURES_PER_NAME; i++) {
       assertTrue(attempts.allows(one, "app", 0));
       attempts.onFailure(one, "app", 0);
     }
@@ -49,6 +49,6 @@ class LoginsTest {
       attempts.onFailure(one, "user" + i, 0);
     }
     assertFalse(attempts.allows(one, "other", 0));
-    assertTrue(attempts.allows(one, "app", Attempts.PERIOD.toNanos()));
+    assertTrue(attempts.allows(one, "app", LoginLimiter.PERIOD.toNanos()));
   }
 }

@@ -46,7 +46,7 @@ final class Exchange implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
   final Connection connection;
-  final Room.Share requestMemory;
+  final ByteSemaphore.Share requestMemory;
   final ResponseBudget.Holder responseMemory;
   private final HttpPort port;
   private final HttpRequest head;

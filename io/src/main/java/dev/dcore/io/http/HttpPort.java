@@ -61,7 +61,7 @@ public final class HttpPort implements AutoCloseable {
   final ConnectionTable<Connection> connections;
 
   /// The memory budget for requests in progress.
-  final Room requestBudget;
+  final ByteSemaphore requestBudget;
 
   final ResponseBudget responseBudget;
   private final ExecutorService executor;
@@ -95,7 +95,8 @@ public final class HttpPort implements AutoCloseable {
     this.memory = memory;
     this.limits = limits;
     this.requestBudget =
-        new Room(limits.workBytesMax(), memory.claim(ClientMemory.Use.REQUESTS), REQUEST_COPIES);
+        new ByteSemaphore(
+            limits.workBytesMax(), memory.claim(ClientMemory.Use.REQUESTS), REQUEST_COPIES);
     this.responseBudget = new ResponseBudget(limits, memory);
     this.connections = new ConnectionTable<>(limits.connectionsMax(), NEW_WITHOUT_MEMORY_MAX);
     this.server = binder.bind(channel -> connections.admit(new Connection(this, channel)));

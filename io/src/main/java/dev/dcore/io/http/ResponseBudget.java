@@ -36,11 +36,8 @@ final class ResponseBudget {
 
   private static final byte[] NO_EVENT = {};
 
-  /// The main budget. A `Room` is a semaphore over bytes, and a `Room.Share` is one response's
-  /// reservation in it.
-  private final Room room;
-
-  private final Room reserve;
+  final ByteSemaphore main;
+  private final ByteSemaphore reserve;
   private final long stallNanos;
   private final Set<Holder> holders = new OrderedSet<>();
 
@@ -48,21 +45,18 @@ final class ResponseBudget {
   private final List<Reservation> events = new ArrayList<>();
 
   ResponseBudget(HttpLimits limits, ClientMemory memory) {
-    this.room = new Room(limits.answerBytesMax(), memory.claim(ClientMemory.Use.RESPONSES), 1);
+    this.main =
+        new ByteSemaphore(limits.answerBytesMax(), memory.claim(ClientMemory.Use.RESPONSES), 1);
     this.reserve =
-        new Room(
+        new ByteSemaphore(
             limits.answerBytesMax() / RESERVE_DIVISOR, memory.claim(ClientMemory.Use.REPORTS), 1);
     this.stallNanos = limits.stallWait().toNanos() / STALL_DIVISOR;
   }
 
-  Room room() {
-    return room;
-  }
-
   /// The memory of one response, or of one event. Once it is shared, it is guarded by the budget.
   private final class Reservation {
-    private final Room.Share mainShare = room.new Share();
-    private final Room.Share reserveShare = reserve.new Share();
+    private final ByteSemaphore.Share mainShare = main.new Share();
+    private final ByteSemaphore.Share reserveShare = reserve.new Share();
     private byte[] event = NO_EVENT;
     private int users = 1;
 
@@ -90,7 +84,7 @@ final class ResponseBudget {
     ///
     /// @return false if there is still not enough memory
     boolean take(int bytes) throws InterruptedException {
-      return bytes <= Room.SMALL_BYTES || take(new Reservation(), bytes, () -> false);
+      return bytes <= ByteSemaphore.SMALL_BYTES || take(new Reservation(), bytes, () -> false);
     }
 
     /// Like [#take(int)], and keeps a copy of a stream's event, which other streams may share.

@@ -23,7 +23,7 @@ final class ResponseStream extends OutputStream {
   private static final int BUFFER_BYTES_UNCHARGED = 2 << 10;
 
   private final Exchange exchange;
-  private final Room.Share requestMemory;
+  private final ByteSemaphore.Share requestMemory;
   private final ResponseBudget.Holder responseMemory;
   private final HttpResponse response;
   private final boolean endless;
@@ -57,7 +57,7 @@ final class ResponseStream extends OutputStream {
   @Override
   public void write(byte[] from, int offset, int length) throws IOException {
     collectEvent();
-    boolean isLarge = requestMemory.isHeld() && length > Room.SMALL_BYTES;
+    boolean isLarge = requestMemory.isHeld() && length > ByteSemaphore.SMALL_BYTES;
     long checksum = isLarge ? checksum(from, offset, length) : -1;
     if (sentBytes > 0 && checksum != eventChecksum) {
       throw new IOException("an event that was partly sent is no longer available");

@@ -107,7 +107,7 @@ public record Encryption(
         throw new Mismatch(Mismatch.Kind.PEER_CERTIFICATE, rejectionReason, null);
       }
     } else if (protection == Protection.COMPLETE
-        && channel.pipeline().get(FirstByte.class) == null) {
+        && channel.pipeline().get(TlsDetector.class) == null) {
       throw new IOException(NOT_ENCRYPTED);
     }
   }

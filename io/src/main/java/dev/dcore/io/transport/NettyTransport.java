@@ -103,7 +103,7 @@ public final class NettyTransport implements NodeTransport {
   private final Map<Long, InboundStream> handshakes = new LinkedHashMap<>();
 
   /// Lets the outbound streams write round-robin, so that a busy stream does not delay the others.
-  private final Turns turns;
+  private final WriteScheduler writes;
 
   /// Limits how much of the event loop's time TLS handshakes may use.
   private final HandshakePace pace;
@@ -123,7 +123,7 @@ public final class NettyTransport implements NodeTransport {
       throws IOException {
     this.thread = thread;
     this.webSockets = webSockets;
-    this.turns = new Turns(thread.loop());
+    this.writes = new WriteScheduler(thread.loop());
     this.pace = new HandshakePace(System::nanoTime, thread::after);
     this.resolver = new HostResolver(thread);
     this.sockets =
@@ -394,8 +394,8 @@ public final class NettyTransport implements NodeTransport {
     thread.after(after, task);
   }
 
-  Turns turns() {
-    return turns;
+  WriteScheduler writes() {
+    return writes;
   }
 
   void forget(OutboundStream stream) {
@@ -422,7 +422,7 @@ public final class NettyTransport implements NodeTransport {
             .pipeline()
             .addLast(new IdleStateHandler(INBOUND_IDLE.toSeconds(), 0, 0, TimeUnit.SECONDS));
     if (encryption != null) {
-      pipeline.addLast(new FirstByte(this, stream));
+      pipeline.addLast(new TlsDetector(this, stream));
     }
     if (webSockets) {
       WebSockets.accept(pipeline, this, id);

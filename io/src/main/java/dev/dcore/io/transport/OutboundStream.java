@@ -215,10 +215,10 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     boolean http = WebSockets.isHttpResponse(message);
-    boolean encrypted = FirstByte.isRefusal(message);
+    boolean encrypted = TlsDetector.isRefusal(message);
     ReferenceCountUtil.release(message);
     if (http || encrypted) {
-      String reason = http ? WebSockets.PEER_REQUIRES_WEBSOCKETS : FirstByte.ONLY_ENCRYPTED;
+      String reason = http ? WebSockets.PEER_REQUIRES_WEBSOCKETS : TlsDetector.ONLY_ENCRYPTED;
       close(reason, new Mismatch(Mismatch.Kind.PROTOCOL, reason, null));
     } else {
       fail("the peer sent data on a one-way stream");
@@ -246,7 +246,7 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   /// Schedules a write, so that the frames from one iteration of the loop share a system call.
   private void scheduleWrite() {
     if (channel != null && !outbox.isEmpty()) {
-      transport.turns().schedule(writeTask);
+      transport.writes().schedule(writeTask);
     }
   }
 

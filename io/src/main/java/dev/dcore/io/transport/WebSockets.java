@@ -233,7 +233,7 @@ final class WebSockets {
             "the HTTP server at that address responded with " + refused.response().status();
         return http
             ? new IOException(message, cause)
-            : new Mismatch(Mismatch.Kind.PROTOCOL, FirstByte.ONLY_ENCRYPTED, cause);
+            : new Mismatch(Mismatch.Kind.PROTOCOL, TlsDetector.ONLY_ENCRYPTED, cause);
       }
       return cause.getCause() instanceof SSLException ? Encryption.translate(cause) : cause;
     }

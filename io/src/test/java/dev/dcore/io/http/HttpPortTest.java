@@ -498,7 +498,7 @@ class HttpPortTest {
   @Test
   void aWriteWhoseResponseIsDroppedIsNotReportedAsRetryable() throws Exception {
     start(impatientWithStalls(HUGE_BYTES));
-    try (Room.Share all = port.responseBudget.room().new Share()) {
+    try (ByteSemaphore.Share all = port.responseBudget.main.new Share()) {
       assertTrue(all.resize(HUGE_BYTES, Duration.ZERO));
       assertStatus(503, "GET /huge" + HEAD + LAST);
       assertStatus(500, "POST /huge" + HEAD + LAST);

@@ -216,7 +216,7 @@ final class UntrustedPeersTest {
 
       assertTrue(both.await(() -> plain.closedCount() == 1 && encrypted.closedCount() == 1));
       String toPlain = plain.events(StreamClosed.class).getFirst().reason();
-      assertTrue(toPlain.endsWith(FirstByte.ONLY_ENCRYPTED), toPlain);
+      assertTrue(toPlain.endsWith(TlsDetector.ONLY_ENCRYPTED), toPlain);
       String toEncrypted = encrypted.events(StreamClosed.class).getFirst().reason();
       assertTrue(toEncrypted.contains("node without encryption"), toEncrypted);
       // The peer is notified before the refusal is recorded.

@@ -10,12 +10,12 @@ import java.util.concurrent.Executor;
 ///
 /// Invariant: whenever a turn is waiting, a task that will run it is queued on the loop. This holds
 /// even if a stream requests its next turn during its current turn.
-final class Turns {
+final class WriteScheduler {
   private final Executor loop;
   private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
   private boolean taskQueued;
 
-  Turns(Executor loop) {
+  WriteScheduler(Executor loop) {
     this.loop = loop;
   }
 

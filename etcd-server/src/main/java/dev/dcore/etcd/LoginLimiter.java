@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 
 /// Rate-limits failed logins per address, and per user name at an address. There is no limit per
 /// name alone, which would let anyone lock a user out. Thread-safe.
-final class Attempts {
+final class LoginLimiter {
   /// Maximum burst of failed logins for one user name at one address. The allowance refills over
   /// one [#PERIOD].
   static final int FAILURES_PER_NAME = 10;

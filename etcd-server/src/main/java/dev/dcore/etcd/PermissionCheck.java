@@ -17,15 +17,15 @@ import java.util.Set;
 /// Checks the caller's permissions for one request, and throws at the first that is missing. A
 /// request for a range needs permission for the whole range.
 ///
-/// Lease checks are deferred. This class only collects the lease ids, and the [Gate] later reads
-/// each lease's keys and checks them.
-final class Demands {
+/// Lease checks are deferred. This class only collects the lease ids, and the [Authorizer] later
+/// reads each lease's keys and checks them.
+final class PermissionCheck {
   private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
   private final Identity identity;
   private final Set<Long> leases = new LinkedHashSet<>(0);
 
-  private Demands(Identity identity) {
+  private PermissionCheck(Identity identity) {
     this.identity = identity;
   }
 
@@ -34,16 +34,16 @@ final class Demands {
   /// @return the leases still to check: the caller needs write access to all their keys
   static Set<Long> check(Call call, Identity identity, Need need, Message request)
       throws EtcdFailed {
-    Demands demands = new Demands(identity);
-    demands.require(identity.refusal() == null);
+    PermissionCheck check = new PermissionCheck(identity);
+    check.require(identity.refusal() == null);
     switch (need) {
       case NOTHING, CONNECTION, USER -> {}
-      case KEYS -> demands.request(request);
-      case ROOT -> demands.require(identity.isRoot());
-      case ROOT_OR_OWN -> demands.require(identity.isRoot() || demands.isOwn(request));
-      case SNAPSHOT -> demands.snapshot(call);
+      case KEYS -> check.request(request);
+      case ROOT -> check.require(identity.isRoot());
+      case ROOT_OR_OWN -> check.require(identity.isRoot() || check.isOwn(request));
+      case SNAPSHOT -> check.snapshot(call);
     }
-    return demands.leases;
+    return check.leases;
   }
 
   private boolean isOwn(Message request) {

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 /// Detects from the first byte of an inbound stream whether the peer uses TLS. If it does, a TLS
 /// handler is added to the pipeline. If it does not and encryption is required, the stream is
 /// rejected. No memory is allocated for TLS before the first byte arrives.
-final class FirstByte extends ChannelInboundHandlerAdapter {
+final class TlsDetector extends ChannelInboundHandlerAdapter {
   /// The first byte of a TLS handshake. An unencrypted stream starts with 0 or 1, the high byte of
   /// a frame's length.
   private static final int HANDSHAKE = 22;
@@ -28,7 +28,7 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
   private final NettyTransport transport;
   private final InboundStream stream;
 
-  FirstByte(NettyTransport transport, InboundStream stream) {
+  TlsDetector(NettyTransport transport, InboundStream stream) {
     this.transport = transport;
     this.stream = stream;
   }

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-final class TurnsTest {
+final class WriteSchedulerTest {
   private static final int STREAMS = 3;
 
   /// In each step, either one of the streams requests a turn, or the current task ends.
@@ -29,13 +29,13 @@ final class TurnsTest {
   @Test
   void turnThatFailsDoesNotEndTheOthers() {
     Deque<Runnable> loop = new ArrayDeque<>();
-    Turns turns = new Turns(loop::add);
+    WriteScheduler writes = new WriteScheduler(loop::add);
     int[] served = new int[1];
-    turns.schedule(
+    writes.schedule(
         () -> {
           throw new IllegalStateException("a broken stream");
         });
-    turns.schedule(() -> served[0]++);
+    writes.schedule(() -> served[0]++);
 
     assertThrows(IllegalStateException.class, loop.remove()::run);
     loop.remove().run();
@@ -47,7 +47,7 @@ final class TurnsTest {
   private static final class Story {
     private final int order;
     private final Deque<Runnable> loop = new ArrayDeque<>();
-    private final Turns turns = new Turns(loop::add);
+    private final WriteScheduler writes = new WriteScheduler(loop::add);
     private final Runnable[] streams = new Runnable[STREAMS];
     private final boolean[] owed = new boolean[STREAMS];
     private int left;
@@ -89,7 +89,7 @@ final class TurnsTest {
           return;
         }
         owed[choice] = true;
-        turns.schedule(streams[choice]);
+        writes.schedule(streams[choice]);
       }
     }
   }

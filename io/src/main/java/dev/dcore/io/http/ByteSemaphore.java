@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A memory budget for the bodies of concurrent HTTP requests or responses. It works as a fair
 /// semaphore over bytes. Small bodies are not counted. Thread-safe.
-final class Room {
+final class ByteSemaphore {
   /// Bodies up to this size are not counted, however many connections there are.
   static final int SMALL_BYTES = 16 << 10;
 
@@ -25,7 +25,7 @@ final class Room {
   /// @param memory an account in the process-wide memory budget. Every reservation is also charged
   ///   to this account, and succeeds only if both budgets have space
   /// @param copies how many copies of a body exist in memory. `memory` is charged for each copy
-  Room(long bytes, ClientMemory.Claim memory, int copies) {
+  ByteSemaphore(long bytes, ClientMemory.Claim memory, int copies) {
     this.units = Math.toIntExact(bytes / UNIT_BYTES);
     this.free = new Semaphore(units, true);
     this.memory = memory;

@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
 /// Configures the server side of TLS for etcd's clients: ALPN, versions and cipher suites.
-final class Handshake {
+final class ServerTls {
   private static final String TLS_1_2 = "TLSv1.2";
 
-  private Handshake() {}
+  private ServerTls() {}
 
   /// Creates the TLS handler for a new client connection.
   static SslHandler newHandler(Tls tls, EtcdOptions options) {
@@ -24,7 +24,7 @@ final class Handshake {
       engine.setEnabledProtocols(new String[] {"TLSv1.3", TLS_1_2});
       engine.setEnabledCipherSuites(
           Stream.of(engine.getEnabledCipherSuites())
-              .filter(Handshake::isModern)
+              .filter(ServerTls::isModern)
               .toArray(String[]::new));
       var _ = handler.handshakeFuture().addListener(_ -> forbidRenegotiation(engine));
     }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// The checks use this member's cached copy of the permissions. A stale copy could cause two
 /// errors:
 ///
-/// - It could deny a permitted request. So before denying a request, the gate refreshes the copy
-///   and checks again.
+/// - It could deny a permitted request. So before denying a request, the authorizer refreshes the
+///   copy and checks again.
 /// - It could allow a forbidden request. So each request to the store carries a *pass*, which holds
 ///   the caller's name, its rights and the version of the permissions that were checked. The store
 ///   rejects an outdated version. [#attempt] then checks again and retries, so that a request does
 ///   not fail merely because another user's permissions changed.
-final class Gate {
+final class Authorizer {
   /// The retry limit. Each retry means that etcd's users or roles have changed again.
   private static final int ATTEMPTS_MAX = 32;
 
@@ -55,7 +55,7 @@ final class Gate {
   /// The caller as of the last [#review].
   private @Nullable Identity reviewedIdentity;
 
-  Gate(Call call, Connection connection, Need need, String token) {
+  Authorizer(Call call, Connection connection, Need need, String token) {
     this.call = call;
     this.connection = connection;
     this.identities = call.port.routes().identities;
@@ -107,7 +107,7 @@ final class Gate {
         };
     Set<Long> leases;
     try {
-      leases = Demands.check(call, identity, need, request);
+      leases = PermissionCheck.check(call, identity, need, request);
     } catch (EtcdFailed e) {
       onDenied.accept(e);
       return;
@@ -260,7 +260,7 @@ final class Gate {
     reviewedIdentity = identity;
     try {
       var _ =
-          Demands.check(
+          PermissionCheck.check(
               call, identity, call.kind == Method.Kind.BOTH_STREAM ? Need.USER : need, request);
       return true;
     } catch (EtcdFailed e) {
