@@ -247,11 +247,10 @@ final class Port {
     }
     // The port is busy while a call is running or has unsent responses, or while a client has not
     // yet confirmed the GOAWAY.
-    List<Connection> open = connections.all();
     boolean busy =
         !calls.stream().allMatch(Call::isSettled)
-            || open.stream().anyMatch(Connection::awaitsConfirmation);
-    if (open.isEmpty() || (!busy && now - lastBusyNanos >= GRACE_NANOS)) {
+            || connections.anyMatch(Connection::awaitsConfirmation);
+    if (connections.all().isEmpty() || (!busy && now - lastBusyNanos >= GRACE_NANOS)) {
       stop();
     } else {
       thread.after(DRAIN_PERIOD, () -> drain(startNanos, busy ? now : lastBusyNanos));

@@ -162,7 +162,7 @@ public final class HttpPort implements AutoCloseable {
   /// Lets a graceful close proceed if no connection is owed a response any more.
   void checkDrained() {
     CountDownLatch latch = drained;
-    if (latch != null && connections.all().stream().noneMatch(Connection::awaitsResponse)) {
+    if (latch != null && !connections.anyMatch(Connection::awaitsResponse)) {
       latch.countDown();
     }
   }

@@ -110,6 +110,10 @@ public final class ConnectionTable<C extends ClientConnection> {
     return connections.size() - idle.size();
   }
 
+  public boolean anyMatch(Predicate<C> test) {
+    return connections.stream().anyMatch(test);
+  }
+
   /// Returns a copy, so that the caller may close connections while it iterates.
   public List<C> all() {
     return List.copyOf(connections);
