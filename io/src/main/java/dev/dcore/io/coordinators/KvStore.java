@@ -141,14 +141,5 @@ public interface KvStore extends AutoCloseable {
 
   /// The stream of changes for one watcher. If the store has already discarded some changes, the
   /// watcher receives a [WatchNotice.Resync] instead, and must read its range again.
-  interface Notices extends Batches<WatchNotice> {
-    @Override
-    long position();
-
-    @Override
-    CompletableFuture<List<WatchNotice>> next();
-
-    @Override
-    void end();
-  }
+  interface Notices extends Batches<WatchNotice> {}
 }

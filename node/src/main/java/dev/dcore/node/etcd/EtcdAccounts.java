@@ -11,7 +11,7 @@ import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.context.Pass;
-import dev.dcore.node.store.LocalStorePort;
+import dev.dcore.node.store.MachineWatches;
 import dev.dcore.node.store.ReplicaClient;
 import dev.dcore.node.store.StoreFeature;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class EtcdAccounts implements AutoCloseable {
   // The cached accounts. Written only while holding this object's lock.
   private volatile @Nullable Stored copy;
   private boolean closed;
-  private LocalStorePort.@Nullable Notices notices;
+  private MachineWatches.@Nullable Notices notices;
 
   EtcdAccounts(StoreFeature store, EtcdCalls calls, Runnable onChange) {
     this.store = store;
@@ -188,13 +188,13 @@ public final class EtcdAccounts implements AutoCloseable {
       notices.close();
     }
     if (!closed && !replica.context().isStopped()) {
-      LocalStorePort.Notices opened = store.port().watch(AccessMachine.NAME, "");
+      MachineWatches.Notices opened = store.watches().watch(AccessMachine.NAME, "");
       notices = opened;
       follow(opened, copy == null ? refresh() : read(ReadLevel.LOCAL));
     }
   }
 
-  private void follow(LocalStorePort.Notices changes, CompletableFuture<Stored> reading) {
+  private void follow(MachineWatches.Notices changes, CompletableFuture<Stored> reading) {
     var _ =
         reading
             .thenCompose(_ -> changes.next())

@@ -7,8 +7,8 @@ import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
-import dev.dcore.node.store.LocalStorePort;
 import dev.dcore.node.store.Retry;
+import dev.dcore.node.store.UndoableCommands;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// claims jobs that no worker receives, so this class returns them to their queue. Otherwise each
 /// job would lose an attempt, and stay hidden until its visibility timeout expires. This applies
 /// both to the node's own commands and to those that it submits for clients.
-record LateTakes(JobPort port, Scheduler scheduler) implements LocalStorePort.Undo {
+record LateTakes(JobPort port, Scheduler scheduler) implements UndoableCommands.Undo {
   private static final Logger LOG = LoggerFactory.getLogger(LateTakes.class);
 
   /// The type code of a `Take` command, which is its first byte. Checking this byte avoids decoding

@@ -31,15 +31,16 @@ public final class QueueFeature implements Feature, Served {
     this.payloads = payloads;
     this.calls = new QueueCalls(store.port());
     StoreWaiter waiter =
-        new StoreWaiter(
-            store.port(), QueueMachine.NAME, context.orderlyStop(), context.scheduler());
+        new StoreWaiter(store, QueueMachine.NAME, context.orderlyStop(), context.scheduler());
     this.queues =
         new Queues(new StoreJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
     // Other members cannot see jobs in this node's standalone store. Reject new jobs if the node is
     // expected to share a store but does not.
     calls.machine().refuseUnlessShared(store, QueueCommand.Put.class);
     // Put jobs back if the command that claimed them commits after its caller has timed out.
-    store.port().undoIfLate(QueueMachine.NAME, new LateTakes(queues.port(), context.scheduler()));
+    store
+        .undoable()
+        .undoIfLate(QueueMachine.NAME, new LateTakes(queues.port(), context.scheduler()));
     reports.contributeToStore(this::report);
   }
 

@@ -16,7 +16,6 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.context.Feature;
@@ -30,9 +29,9 @@ import dev.dcore.node.remote.RemoteApi.Check;
 import dev.dcore.node.remote.RemoteApi.Coordinator;
 import dev.dcore.node.remote.RemoteApi.Executed;
 import dev.dcore.node.remote.RemoteApi.Notice;
-import dev.dcore.node.store.AllowedKeys;
 import dev.dcore.node.store.CoordinatorProbe;
 import dev.dcore.node.store.LargeAnswers;
+import dev.dcore.node.store.PacedUpdates;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StoreId;
 import java.time.Duration;
@@ -162,16 +161,13 @@ public final class RemoteFeature implements Feature, Served {
     return new Answered(KvMessages.ANSWERS.encode(await(calls.ask(query, params.read()))));
   }
 
-  private UpdateWatch watch(RemoteApi.Watched params, Request request) throws RequestRefused {
+  private PacedUpdates watch(RemoteApi.Watched params, Request request) throws RequestRefused {
     KvWatch watch =
         WatchMessages.WATCHES.decodeOrThrow(params.watch(), "the watch", RemoteFeature::badRequest);
     AuditEntry.CURRENT.get().operation("kv.watch").name(watch.range());
     Server.require(calls.rights().listRefusal(watch.range()));
-    AllowedKeys allowed = calls.allowedKeys();
-    var options = params.reports().options();
-    UpdateWatch opened =
-        await(store.pacedWatch(store.clientKeys(), allowed.narrowed(watch), options, request));
-    return allowed.filtered(opened, context.scheduler());
+    KvWatch readable = calls.allowedKeys().narrowed(watch);
+    return store.pacedWatch(store.clientKeys(), readable, params.reports().options(), request);
   }
 
   private static RequestRefused badRequest(String message) {

@@ -32,7 +32,7 @@ import dev.dcore.node.remote.CallFrames.Kind;
 import dev.dcore.node.remote.RemoteApi.Describe;
 import dev.dcore.node.remote.RemoteApi.Notice;
 import dev.dcore.node.store.KvApi;
-import dev.dcore.node.store.LocalStorePort;
+import dev.dcore.node.store.MachineWatches;
 import dev.dcore.node.store.PlainNotices;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -269,7 +269,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
     try {
       return new AgentStream(agent, Caller.of(agent).stream(RemoteApi.WATCH, request));
     } catch (AdminClient.Refused e) {
-      if (LocalStorePort.meansNoReplica(e.code()) && failover.isReplaceable(agent)) {
+      if (MachineWatches.meansNoReplica(e.code()) && failover.isReplaceable(agent)) {
         throw new AdminClient.Refused(
             HttpURLConnection.HTTP_UNAVAILABLE, e.code(), String.valueOf(e.getMessage()));
       }

@@ -16,10 +16,8 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.audit.LeaseKeys;
 import dev.dcore.node.context.Scheduler;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -166,63 +164,5 @@ public record AllowedKeys(KvStore store, Rights rights) {
     List<KvChange> readable =
         changes.stream().filter(each -> rights.allows(Action.READ, each.item().key())).toList();
     return readable.isEmpty() ? null : new KvUpdate.Changes(revision, readable);
-  }
-
-  /// Wraps a watch so that each update is filtered with [#allowed]. If an update is filtered out
-  /// completely, the poll keeps waiting.
-  public UpdateWatch filtered(UpdateWatch watch, Scheduler clock) {
-    return rights.allowsAll(Action.READ) ? watch : new Filtered(this, watch, clock);
-  }
-
-  /// The watch that [#filtered] returns. The class is public so that applications can call its
-  /// methods through reflection.
-  public static final class Filtered extends UpdateWatch {
-    private final AllowedKeys keys;
-    private final UpdateWatch watch;
-    private final Scheduler clock;
-
-    private Filtered(AllowedKeys keys, UpdateWatch watch, Scheduler clock) {
-      this.keys = keys;
-      this.watch = watch;
-      this.clock = clock;
-    }
-
-    @Override
-    public @Nullable KvUpdate poll(Duration timeout) throws InterruptedException {
-      long startNanos = clock.nanoTime();
-      Duration remaining = timeout;
-      do {
-        KvUpdate next = watch.poll(remaining);
-        if (next == null) {
-          return null;
-        }
-        next = keys.allowed(next); // A second variable would retain it during the next poll.
-        if (next != null) {
-          return next;
-        }
-        remaining = timeout.minusNanos(clock.nanoTime() - startNanos);
-      } while (remaining.isPositive());
-      return null;
-    }
-
-    @Override
-    public long revision() {
-      return watch.revision();
-    }
-
-    @Override
-    public boolean isClosed() {
-      return watch.isClosed();
-    }
-
-    @Override
-    public String closeReason() {
-      return watch.closeReason();
-    }
-
-    @Override
-    public void close() {
-      watch.close();
-    }
   }
 }

@@ -1,7 +1,9 @@
 package dev.dcore.node.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.GroupFailed;
 import java.util.List;
 
 /// The result of polling a watch with a limit on memory. What exceeds the limit stays at the
@@ -12,11 +14,7 @@ public record Batch<T>(List<T> items, long bytes) {
   /// The limit of a poll for which no memory is reserved, beyond that of the watch itself.
   public static final long SMALL_BYTES = 16 << 10;
 
-  interface Decoder<T> {
-    List<T> decodeAll(List<byte[]> notices) throws MalformedFrame;
-  }
-
-  static <T> Batch<T> of(GroupAnswer answer, Decoder<T> decoder) throws MalformedFrame {
+  static <T> Batch<T> of(GroupAnswer answer, SharedNotices<T> decoder) throws GroupFailed {
     if (answer instanceof GroupAnswer.NoticeTooLarge(long bytes)) {
       return new Batch<>(List.of(), bytes);
     }
@@ -25,7 +23,11 @@ public record Batch<T>(List<T> items, long bytes) {
     for (byte[] each : notices) {
       bytes += each.length;
     }
-    return new Batch<>(decoder.decodeAll(notices), bytes);
+    try {
+      return new Batch<>(decoder.decodeAll(notices), bytes);
+    } catch (MalformedFrame e) {
+      throw new GroupFailed(ErrorCode.UNSUPPORTED, "a notice cannot be read: " + e.reason());
+    }
   }
 
   /// Returns the limit that the next poll needs, or 0 if this one's was enough.

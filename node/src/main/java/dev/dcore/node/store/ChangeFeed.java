@@ -12,20 +12,19 @@ import java.util.concurrent.CompletableFuture;
 /// watchers over one watch, so that a single request fetches the changes for all of them. Futures
 /// fail like those of [ReplicaClient]. Thread-safe.
 public final class ChangeFeed {
-  private final ReplicaClient replica;
-  private final long id;
+  final ReplicaClient replica;
+  final GroupAnswer.Watching opened;
 
   private ChangeFeed(ReplicaClient replica, GroupAnswer.Watching opened) {
     this.replica = replica;
-    this.id = opened.watch();
+    this.opened = opened;
   }
 
   /// Opens a feed without watchers. The caller closes it.
   public static CompletableFuture<ChangeFeed> open(ReplicaClient replica) {
     return replica.request(
         new GroupRequest.Watch(FeedMessages.REQUESTS.encode(new FeedMessages.Open())),
-        answer -> new ChangeFeed(replica, (GroupAnswer.Watching) answer),
-        failure -> failure);
+        answer -> new ChangeFeed(replica, (GroupAnswer.Watching) answer));
   }
 
   /// Adds the watchers in `joins`, and then removes those in `leaves`; see [FeedMessages.Adjust].
@@ -36,7 +35,7 @@ public final class ChangeFeed {
   ///   0 for none
   public CompletableFuture<GroupAnswer> adjust(
       long serial, List<Join> joins, List<Long> leaves, long progressRevision) {
-    return send(new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision));
+    return send(new FeedMessages.Adjust(opened.watch(), serial, joins, leaves, progressRevision));
   }
 
   /// Like `adjust`, for watchers of etcd's API; see [FeedMessages.AdjustEtcd].
@@ -49,28 +48,23 @@ public final class ChangeFeed {
       List<Long> leaves,
       long progressRevision) {
     FeedMessages.Adjust adjust =
-        new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision);
+        new FeedMessages.Adjust(opened.watch(), serial, joins, leaves, progressRevision);
     return send(new FeedMessages.AdjustEtcd(adjust, ignoringPuts));
   }
 
   private CompletableFuture<GroupAnswer> send(FeedMessages.Request adjust) {
     return replica.request(
-        new GroupRequest.Watch(FeedMessages.REQUESTS.encode(adjust)),
-        answer -> answer,
-        failure -> failure);
+        new GroupRequest.Watch(FeedMessages.REQUESTS.encode(adjust)), answer -> answer);
   }
 
   /// Waits for the feed's next notices, such as changes and gaps, and returns them. Only one call
   /// may be in flight.
   public CompletableFuture<Batch<Notice>> take(long bytesMax) {
-    return replica.request(
-        new GroupRequest.TakeNoticesUpTo(id, bytesMax),
-        answer -> Batch.of(answer, replica.feedNotices::decodeAll),
-        failure -> failure);
+    return replica.take(opened, bytesMax, replica.feedNotices);
   }
 
   /// Ends all watchers of this feed. A [#take] that is in flight fails.
   public void close() {
-    replica.endWatch(id);
+    replica.endWatch(opened);
   }
 }

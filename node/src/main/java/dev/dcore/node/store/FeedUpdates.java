@@ -10,24 +10,25 @@ import dev.dcore.kernel.store.WatchOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /// A watch with [WatchOptions] on this node's replica, implemented as the only watcher of a
 /// [ChangeFeed]. It reports progress only when all changes up to that revision have been delivered.
-/// Futures fail like those of [ReplicaClient]. Thread-safe.
-final class FeedUpdates implements ReplicaUpdates {
+/// Thread-safe.
+final class FeedUpdates extends ReplicaUpdates {
   private static final long WATCHER_ID = 1;
 
   private final ChangeFeed feed;
   private final KvWatch watch;
-  private final boolean reportsProgress;
+  private final WatchOptions options;
   private final Executor afterInterval;
 
   // The fields below are guarded by this object.
 
-  /// The updates that arrived when the watcher joined the feed. The first call to [#next] returns
+  /// The updates that arrived when the watcher joined the feed. The first call to [#take] returns
   /// them.
   private final List<KvUpdate> initialUpdates = new ArrayList<>();
 
@@ -39,34 +40,30 @@ final class FeedUpdates implements ReplicaUpdates {
   /// Whether the current progress interval has elapsed.
   private boolean progressDue;
 
-  private boolean ended;
-
-  private FeedUpdates(ReplicaClient replica, ChangeFeed feed, KvWatch watch, WatchOptions options) {
+  FeedUpdates(ChangeFeed feed, KvWatch watch, WatchOptions options, Set<ReplicaUpdates> open) {
+    super(feed.replica, feed.opened, open);
     this.feed = feed;
     this.watch = watch;
-    this.reportsProgress = options.progressNanos() > 0;
+    this.options = options;
     this.afterInterval =
-        replica.context().scheduler().after(Duration.ofNanos(options.progressNanos()));
+        feed.replica.context().scheduler().after(Duration.ofNanos(options.progressNanos()));
   }
 
-  static CompletableFuture<FeedUpdates> open(
-      ReplicaClient replica, KvWatch watch, WatchOptions options) {
+  /// Adds this watcher to the feed, or else closes the feed.
+  CompletableFuture<ReplicaUpdates> join() {
     FeedMessages.Join join = new FeedMessages.Join(WATCHER_ID, watch, options.previousValues(), 0);
-    return ChangeFeed.open(replica)
-        .thenCompose(
-            feed ->
-                feed.adjust(0, List.of(join), List.of(), 0)
-                    .thenCompose(_ -> feed.take(Batch.SMALL_BYTES))
-                    .thenApply(new FeedUpdates(replica, feed, watch, options)::onOpened)
-                    .whenComplete(
-                        (_, failure) -> {
-                          if (failure != null) {
-                            feed.close();
-                          }
-                        }));
+    return feed.adjust(0, List.of(join), List.of(), 0)
+        .thenCompose(_ -> feed.take(Batch.SMALL_BYTES))
+        .thenApply(this::onJoined)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                feed.close();
+              }
+            });
   }
 
-  private synchronized FeedUpdates onOpened(Batch<Notice> notices) {
+  private synchronized ReplicaUpdates onJoined(Batch<Notice> notices) {
     initialUpdates.addAll(updates(notices.items()));
     return this;
   }
@@ -77,13 +74,13 @@ final class FeedUpdates implements ReplicaUpdates {
   }
 
   @Override
-  public synchronized CompletableFuture<Batch<KvUpdate>> next(long bytesMax) {
+  synchronized CompletableFuture<Batch<KvUpdate>> take(long bytesMax) {
     if (!initialUpdates.isEmpty()) {
       Batch<KvUpdate> batch = new Batch<>(List.copyOf(initialUpdates), 0);
       initialUpdates.clear();
       return CompletableFuture.completedFuture(batch);
     }
-    if (reportsProgress && !timerStarted) {
+    if (options.progressNanos() > 0 && !timerStarted) {
       timerStarted = true;
       afterInterval.execute(this::onInterval);
     }
@@ -95,7 +92,7 @@ final class FeedUpdates implements ReplicaUpdates {
   /// after another interval.
   private synchronized void onInterval() {
     progressDue = true;
-    if (!ended) {
+    if (!hasEnded()) {
       var _ =
           feed.adjust(0, List.of(), List.of(), 0)
               .whenComplete(
@@ -132,11 +129,5 @@ final class FeedUpdates implements ReplicaUpdates {
       }
     }
     return updates;
-  }
-
-  @Override
-  public synchronized void end() {
-    ended = true;
-    feed.close();
   }
 }

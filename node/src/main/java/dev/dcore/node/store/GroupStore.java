@@ -23,17 +23,13 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.GroupFailed;
-import dev.dcore.node.base.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Implements [KvStore] on top of the built-in replicated store. It encodes each command and query,
 /// and sends it through this node's [ReplicaClient]. Once it is closed, its watches end and further
@@ -49,7 +45,7 @@ public final class GroupStore implements KvStore, Holders.Shared {
           Guarantees.Durability.MAJORITY);
 
   private final ReplicaClient replica;
-  private final Set<OpenWatch> openWatches = new OrderedSet<>();
+  private final Set<ReplicaUpdates> openWatches = new OrderedSet<>();
   private volatile boolean closed;
 
   public GroupStore(ReplicaClient replica) {
@@ -180,85 +176,18 @@ public final class GroupStore implements KvStore, Holders.Shared {
 
   @Override
   public CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
-    if (closed) {
-      return closedFailure();
-    }
-    CompletableFuture<? extends ReplicaUpdates> opened =
-        options.equals(WatchOptions.NONE)
-            ? DirectUpdates.open(replica, watch)
-            : FeedUpdates.open(replica, watch, options);
-    return mapFailure(opened, GroupStore::toStoreFailure).thenApply(this::register);
-  }
-
-  private Batches<KvUpdate> register(ReplicaUpdates opened) {
-    OpenWatch watch = new OpenWatch(opened);
-    openWatches.add(watch);
-    return watch;
-  }
-
-  private static <T> CompletableFuture<T> mapFailure(
-      CompletableFuture<T> answer, UnaryOperator<Throwable> mapper) {
-    return answer.exceptionallyCompose(
-        cause -> CompletableFuture.failedFuture(mapper.apply(Failures.causeOf(cause))));
+    return closed ? closedFailure() : ReplicaUpdates.open(replica, watch, options, openWatches);
   }
 
   /// Ends the watches that were opened through this object. The replica keeps running.
   @Override
   public void close() {
     closed = true;
-    openWatches.forEach(OpenWatch::end);
+    openWatches.forEach(ReplicaUpdates::end);
   }
 
   private static <T> CompletableFuture<T> closedFailure() {
     return CompletableFuture.failedFuture(new IllegalStateException("the store is closed"));
-  }
-
-  /// A watch that is tracked so that closing this `GroupStore` ends it.
-  private final class OpenWatch implements ReplicaUpdates {
-    private final ReplicaUpdates updates;
-
-    /// Cleared on completion, because no memory budget covers the batch that it would retain.
-    private final AtomicReference<@Nullable CompletableFuture<?>> pendingNext =
-        new AtomicReference<>();
-
-    OpenWatch(ReplicaUpdates updates) {
-      this.updates = updates;
-    }
-
-    @Override
-    public long position() {
-      return updates.position();
-    }
-
-    @Override
-    public CompletableFuture<Batch<KvUpdate>> next(long bytesMax) {
-      // If the watch is ended while this request is pending, the replica fails the request. Report
-      // that as the end of the watch rather than as a store failure.
-      CompletableFuture<Batch<KvUpdate>> next =
-          openWatches.contains(this)
-              ? mapFailure(
-                  updates.next(bytesMax),
-                  cause -> openWatches.contains(this) ? toStoreFailure(cause) : watchEnded())
-              : CompletableFuture.failedFuture(watchEnded());
-      pendingNext.set(next);
-      var _ = next.whenComplete((_, _) -> pendingNext.compareAndSet(next, null));
-      return next;
-    }
-
-    @Override
-    public void end() {
-      if (openWatches.remove(this)) {
-        CompletableFuture<?> pending = pendingNext.get();
-        if (pending != null) {
-          pending.completeExceptionally(watchEnded());
-        }
-        updates.end();
-      }
-    }
-  }
-
-  private static IllegalStateException watchEnded() {
-    return new IllegalStateException("the watch has ended");
   }
 
   private static KvAnswer decodeAnswer(byte[] body) throws KvStoreFailed {
@@ -271,7 +200,7 @@ public final class GroupStore implements KvStore, Holders.Shared {
     }
   }
 
-  private static Throwable toStoreFailure(Throwable failure) {
+  static Throwable toStoreFailure(Throwable failure) {
     return failure instanceof GroupFailed failed
         ? new KvStoreFailed(failed.code(), failed.sentence())
         : failure;

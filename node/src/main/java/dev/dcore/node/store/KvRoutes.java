@@ -13,7 +13,6 @@ import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Lease;
-import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.base.Texts;
 import dev.dcore.node.context.Pass;
@@ -210,17 +209,14 @@ record KvRoutes(StoreFeature store) {
         store.origin(), deleted.keys(), deleted.keys() == DELETED_MAX, deleted.revision());
   }
 
-  private UpdateWatch watch(KvApi.WatchKeys params, Request request) throws RequestRefused {
-    AllowedKeys allowed = allowed();
+  private PacedUpdates watch(KvApi.WatchKeys params, Request request) throws RequestRefused {
     KvWatch asked = new KvWatch(KvApi.range(params.prefix()), params.from());
     // Narrowing a range that surrounds the product's own keys might leave only those.
-    KvWatch watch = UserKeys.parts(asked.range()).size() > 1 ? asked : allowed.narrowed(asked);
-    UpdateWatch opened =
-        await(store.pacedWatch(keys(), watch, params.reports().options(), request));
-    return allowed.filtered(opened, keys().scheduler());
+    KvWatch watch = UserKeys.parts(asked.range()).size() > 1 ? asked : allowed().narrowed(asked);
+    return store.pacedWatch(keys(), watch, params.reports().options(), request);
   }
 
-  private List<Notice> initialNotices(UpdateWatch updates) {
+  private List<Notice> initialNotices(PacedUpdates updates) {
     Origin origin = store.origin();
     return List.of(
         new Notice(

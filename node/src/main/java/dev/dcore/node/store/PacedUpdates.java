@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import static dev.dcore.node.admin.Routes.await;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.dcore.io.http.HttpLimits;
@@ -9,23 +10,28 @@ import dev.dcore.kernel.memory.MemoryBudget;
 import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvUpdate;
-import dev.dcore.node.UpdateWatch;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.WatchOptions;
+import dev.dcore.node.Watch;
+import dev.dcore.node.context.Pass;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Applies backpressure to a watch that is streamed over HTTP as JSON. Thousands of watchers may
-/// receive the same update at once, or each a different one from the history. So a poll reserves
-/// server memory before it encodes an update, and before it takes a large one from the replica. If
-/// the reservation times out, the watch is closed rather than skipping the update, and the client
-/// resumes it. If the server drops an update that the client is not reading, the watch reads it
-/// again from the history. Confined to the request's thread, except for [#close].
-public final class PacedUpdates extends UpdateWatch {
+/// A watch that is streamed over HTTP as JSON. It omits the keys that the caller may not read, and
+/// applies backpressure.
+///
+/// Thousands of watchers may receive the same update at once, or each a different one from the
+/// history. So a poll reserves server memory before it encodes an update, and before it takes a
+/// large one from the replica. If the reservation times out, the watch is closed rather than
+/// skipping the update, and the client resumes it. If the server drops an update that the client is
+/// not reading, the watch reads it again from the history. Confined to the request's thread, except
+/// for [#close].
+public final class PacedUpdates implements Watch<KvUpdate> {
   /// The estimated peak memory for encoding an update as JSON, as a multiple of the update's size.
   private static final int ENCODING_FACTOR = 4;
 
@@ -49,9 +55,12 @@ public final class PacedUpdates extends UpdateWatch {
     }
   }
 
+  private final StoredKeyValues keys;
+  private final KvWatch watched;
+  private final WatchOptions options;
+  private final AllowedKeys allowed;
   private final Request request;
   private final Shared shared;
-  private final LongFunction<CompletableFuture<UpdateWatch>> openFrom;
   private final AtomicBoolean readsAhead = new AtomicBoolean();
 
   /// Replaced only while holding this object's lock, so that [#close] cannot miss the successor.
@@ -62,25 +71,30 @@ public final class PacedUpdates extends UpdateWatch {
   /// The size of the updates that have been returned from the current batch.
   private long batchBytes;
 
-  /// @param openFrom opens the same watch of [StoredKeyValues] from another revision
+  /// Opens the watch for the caller of the current request.
   PacedUpdates(
-      UpdateWatch watch,
-      LongFunction<CompletableFuture<UpdateWatch>> openFrom,
-      Request request,
-      Shared shared) {
-    this.watch = (BatchedWatch) watch;
-    this.openFrom = openFrom;
+      StoredKeyValues keys, KvWatch watched, WatchOptions options, Request request, Shared shared)
+      throws RequestRefused {
+    this.keys = keys;
+    this.watched = watched;
+    this.options = options;
+    this.allowed = new AllowedKeys(keys.store(), Pass.current().rights());
     this.request = request;
     this.shared = shared;
-    if (this.watch.isOnReplica()) {
+    this.watch = await(openFrom(watched.from()));
+    if (watch.isOnReplica()) {
       request.onEventDropped(this::rewind);
     }
+  }
+
+  private CompletableFuture<BatchedWatch> openFrom(long revision) {
+    return keys.open(new KvWatch(watched.range(), revision), options);
   }
 
   private void rewind() {
     BatchedWatch next;
     try {
-      next = (BatchedWatch) openFrom.apply(lastRevision).join();
+      next = openFrom(lastRevision).join();
     } catch (CompletionException _) {
       close();
       return;
@@ -97,8 +111,25 @@ public final class PacedUpdates extends UpdateWatch {
 
   @Override
   public @Nullable KvUpdate poll(Duration timeout) throws InterruptedException {
+    long startNanos = keys.scheduler().nanoTime();
+    Duration remaining = timeout;
+    do {
+      KvUpdate next = pollUnfiltered(remaining);
+      if (next == null) {
+        return null;
+      }
+      next = allowed.allowed(next); // A second variable would retain it during the next poll.
+      if (next != null) {
+        return next;
+      }
+      remaining = timeout.minusNanos(keys.scheduler().nanoTime() - startNanos);
+    } while (remaining.isPositive());
+    return null;
+  }
+
+  private @Nullable KvUpdate pollUnfiltered(Duration timeout) throws InterruptedException {
     try {
-      reserve(0); // Writing the last update has released its memory, unless a filter dropped it.
+      reserve(0); // Writing the last update has released its memory, unless it was filtered out.
       KvUpdate next = watch.isClosed() ? null : take(timeout, nextLimit());
       reserve(bytes(next));
       for (long needed; next == null && !watch.isClosed() && (needed = watch.neededBytes()) > 0; ) {
@@ -168,7 +199,7 @@ public final class PacedUpdates extends UpdateWatch {
     return (long) ITEM_OVERHEAD_BYTES + item.key().length + item.value().length;
   }
 
-  @Override
+  /// See [dev.dcore.node.UpdateWatch#revision].
   public long revision() {
     return watch.revision();
   }
@@ -176,11 +207,6 @@ public final class PacedUpdates extends UpdateWatch {
   @Override
   public boolean isClosed() {
     return watch.isClosed();
-  }
-
-  @Override
-  public String closeReason() {
-    return watch.closeReason();
   }
 
   @Override

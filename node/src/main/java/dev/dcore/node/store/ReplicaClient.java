@@ -175,7 +175,7 @@ public final class ReplicaClient {
   /// Sends a request about the replica or its group, such as a status, a watch or a change of
   /// voters.
   public <T extends GroupAnswer> CompletableFuture<T> request(GroupRequest request, Class<T> type) {
-    return request(request, type::cast, UnaryOperator.identity()).copy();
+    return request(request, type::cast).copy();
   }
 
   /// Returns a snapshot of the replica's state with everything that a backup needs. The caller must
@@ -190,9 +190,22 @@ public final class ReplicaClient {
     }
   }
 
+  /// Opens a watch of keys or of another state machine.
+  CompletableFuture<GroupAnswer.Watching> watch(byte[] request) {
+    return request(new GroupRequest.Watch(request), GroupAnswer.Watching.class::cast);
+  }
+
+  /// Waits for a watch's next notices. Only one call per watch may be in flight.
+  <T> CompletableFuture<Batch<T>> take(
+      GroupAnswer.Watching watch, long bytesMax, SharedNotices<T> decoder) {
+    return request(
+        new GroupRequest.TakeNoticesUpTo(watch.watch(), bytesMax),
+        answer -> Batch.of(answer, decoder));
+  }
+
   /// Ends a watch without waiting. A failure can be ignored, because a stopped node has no watches.
-  void endWatch(long watch) {
-    var _ = request(new GroupRequest.EndWatch(watch), GroupAnswer.Done.class);
+  void endWatch(GroupAnswer.Watching watch) {
+    var _ = request(new GroupRequest.EndWatch(watch.watch()), GroupAnswer.Done.class);
   }
 
   /// Reports the start of a write; see [WriteObserver#begin].
@@ -262,8 +275,7 @@ public final class ReplicaClient {
         mapFailure);
   }
 
-  <T> CompletableFuture<T> request(
-      GroupRequest request, Reader<GroupAnswer, T> reader, UnaryOperator<Throwable> mapFailure) {
+  <T> CompletableFuture<T> request(GroupRequest request, Reader<GroupAnswer, T> reader) {
     return send(
         requestId -> new Command.UseGroup(requestId, request),
         delivery ->
@@ -272,7 +284,7 @@ public final class ReplicaClient {
                   throw new GroupFailed(refused.refusal().code(), refused.reason());
               case GroupAnswer answer -> reader.read(answer);
             },
-        mapFailure);
+        UnaryOperator.identity());
   }
 
   /// Attaches the current caller's guard to a request. The guard is a precondition that makes the

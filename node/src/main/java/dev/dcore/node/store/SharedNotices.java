@@ -57,7 +57,7 @@ final class SharedNotices<T> {
         : notices;
   }
 
-  T decode(byte[] encoded) throws MalformedFrame {
+  private T decode(byte[] encoded) throws MalformedFrame {
     if (encoded.length < SHARED_BYTES_MIN) {
       return table.decode(encoded);
     }

@@ -2,6 +2,7 @@ package dev.dcore.node.store;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
@@ -22,7 +23,6 @@ import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
 import dev.dcore.node.TextKeyValues;
-import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
@@ -36,7 +36,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +70,8 @@ public final class StoreFeature implements Feature, Served {
   private final ReplicaClient replica;
   private final ReplicaGroup home;
   private final LocalStorePort port;
+  private final UndoableCommands undoable;
+  private final MachineWatches watches;
   private final RenewedLeases leases;
   private final PacedUpdates.Shared pacing =
       new PacedUpdates.Shared(Platform.current().memoryBudget());
@@ -134,7 +135,9 @@ public final class StoreFeature implements Feature, Served {
     Supplier<Refusal> guard = isImplicit ? implicit::refusal : () -> Refusal.NONE;
     this.replica = new ReplicaClient(context, backups, guard, hasGroup ? null : ownWrites, timing);
     this.home = new ReplicaGroup(replica);
-    this.port = new LocalStorePort(replica, hasReplica, this::unsharedRefusal);
+    this.undoable = new UndoableCommands(replica);
+    this.port = new LocalStorePort(replica, undoable);
+    this.watches = new MachineWatches(replica, hasReplica);
     this.leases = new RenewedLeases(context.scheduler());
     this.gossipsKeys = choice.gossipsKeys();
     this.gossip =
@@ -270,6 +273,14 @@ public final class StoreFeature implements Feature, Served {
   /// store.
   public LocalStorePort port() {
     return port;
+  }
+
+  public UndoableCommands undoable() {
+    return undoable;
+  }
+
+  public MachineWatches watches() {
+    return watches;
   }
 
   public Optional<Group> group() {
@@ -427,13 +438,10 @@ public final class StoreFeature implements Feature, Served {
   }
 
   /// Opens a watch of this node's keys for streaming it in the response to `request`.
-  public CompletableFuture<UpdateWatch> pacedWatch(
-      StoredKeyValues keys, KvWatch watch, WatchOptions options, Request request) {
-    LongFunction<CompletableFuture<UpdateWatch>> openFrom =
-        revision -> keys.watch(new KvWatch(watch.range(), revision), options);
-    return openFrom
-        .apply(watch.from())
-        .thenApply(opened -> new PacedUpdates(opened, openFrom, request, pacing));
+  public PacedUpdates pacedWatch(
+      StoredKeyValues keys, KvWatch watch, WatchOptions options, Request request)
+      throws RequestRefused {
+    return new PacedUpdates(keys, watch, options, request, pacing);
   }
 
   /// Returns a connection to the store that has the services, settings and locks.

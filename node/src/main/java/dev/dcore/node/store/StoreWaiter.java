@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// may be available. The watch starts before the first request, so no signal is missed. A node
 /// without a replica cannot watch, and polls instead. Thread-safe.
 public record StoreWaiter(
-    LocalStorePort store, String machine, OrderlyStop stop, Scheduler scheduler) {
+    StoreFeature store, String machine, OrderlyStop stop, Scheduler scheduler) {
   /// The polling interval on a node without a replica, which cannot watch. On every node, a waiting
   /// caller also checks at this interval whether the node is stopping.
   private static final long POLL_NANOS = 500_000_000;
@@ -53,7 +53,7 @@ public record StoreWaiter(
       throws DcoreException, InterruptedException {
     long startNanos = scheduler.nanoTime();
     boolean wasStopping = stop.hasBegun();
-    try (LocalStorePort.Notices notices = store.watch(machine, watched)) {
+    try (MachineWatches.Notices notices = store.watches().watch(machine, watched)) {
       Wait waiting = new Wait(notices, isDue);
       while (true) {
         Answer<A> answer = Failures.join(ask.get());
@@ -64,7 +64,7 @@ public record StoreWaiter(
         }
         // Nothing is added to a store that the members do not share, so nobody waits for it.
         Refusal unshared =
-            answer.found() || answer.nextNanos() != 0 ? Refusal.NONE : store.unshared.get();
+            answer.found() || answer.nextNanos() != 0 ? Refusal.NONE : store.unsharedRefusal();
         if (!unshared.isEmpty() && remainingNanos > 0) {
           throw new GroupFailed(unshared.code(), unshared.sentence());
         }
@@ -76,11 +76,11 @@ public record StoreWaiter(
   }
 
   private final class Wait {
-    private final LocalStorePort.Notices notices;
+    private final MachineWatches.Notices notices;
     private final Supplier<CompletableFuture<Boolean>> isDue;
     private CompletableFuture<List<byte[]>> next;
 
-    Wait(LocalStorePort.Notices notices, Supplier<CompletableFuture<Boolean>> isDue) {
+    Wait(MachineWatches.Notices notices, Supplier<CompletableFuture<Boolean>> isDue) {
       this.notices = notices;
       this.isDue = isDue;
       this.next = notices.next();

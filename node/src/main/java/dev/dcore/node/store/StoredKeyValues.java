@@ -348,11 +348,15 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KeyWatch> watch(KvWatch watch) {
-    return watch(watch, WatchOptions.NONE).thenApply(PlainKeyWatch::new);
+    return open(watch, WatchOptions.NONE).thenApply(PlainKeyWatch::new);
   }
 
   @Override
   public CompletableFuture<UpdateWatch> watch(KvWatch watch, WatchOptions options) {
+    return open(watch, options).thenApply(opened -> opened);
+  }
+
+  CompletableFuture<BatchedWatch> open(KvWatch watch, WatchOptions options) {
     return store
         .watch(watch, options)
         .exceptionallyCompose(

@@ -165,7 +165,7 @@ public final class TextWatch implements Watch<KeyChange> {
       if (Failures.causeOf(e) instanceof Coded failed
           && (failed.code().retryable()
               || failed.code().indeterminate()
-              || LocalStorePort.meansNoReplica(failed.code())
+              || MachineWatches.meansNoReplica(failed.code())
               || failed.code() == ErrorCode.COMPACTED)) {
         reloadSnapshotAfter(backoff.next());
         return true;
@@ -200,7 +200,7 @@ public final class TextWatch implements Watch<KeyChange> {
       try {
         updates = subscribe(store, prefix).join();
       } catch (CompletionException e) {
-        if (!LocalStorePort.meansNoReplica(ErrorCode.of(e))) {
+        if (!MachineWatches.meansNoReplica(ErrorCode.of(e))) {
           throw e;
         }
       }

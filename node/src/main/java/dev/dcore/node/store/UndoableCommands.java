@@ -8,8 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +26,17 @@ import org.jspecify.annotations.Nullable;
 /// A command whose caller has timed out is *overdue*. While any command is overdue, new commands
 /// are held back. This keeps commands from piling up during a long outage: only those sent before
 /// the first timeout are in flight.
-final class UndoableCommands {
+public final class UndoableCommands {
+  /// Reverts a command that took effect after its caller had timed out. For example, a job that was
+  /// taken too late reaches no worker, and must be returned to its queue.
+  public interface Undo {
+    boolean appliesTo(byte[] command);
+
+    /// Reverts the command, and may block. Further undoable commands are held back until this
+    /// method returns.
+    void undo(byte[] command, byte[] result);
+  }
+
   private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
   private static final String TIMED_OUT =
@@ -51,6 +64,7 @@ final class UndoableCommands {
 
   private final ReplicaClient replica;
   private final Scheduler scheduler;
+  private final Map<String, Undo> undos = new ConcurrentHashMap<>();
 
   // The following fields, and the state of each call, are guarded by `this`.
   /// The calls whose callers are waiting, oldest first.
@@ -67,13 +81,26 @@ final class UndoableCommands {
     this.scheduler = replica.context().scheduler();
   }
 
-  /// Submits a command, or holds it back while another is overdue.
-  ///
-  /// @param undo called with the result if it arrives after the caller has timed out; may block
-  CompletableFuture<byte[]> submit(byte[] command, Consumer<byte[]> undo) {
+  /// Registers how to undo a command of this state machine that takes effect after its caller has
+  /// timed out. This also applies to commands from remote clients.
+  public void undoIfLate(String machine, Undo undo) {
+    undos.put(machine, undo);
+  }
+
+  boolean applies(String machine, byte[] command) {
+    Undo undo = undos.get(machine);
+    return undo != null && undo.appliesTo(command);
+  }
+
+  /// Submits a command to which an undo [#applies], or holds it back while another is overdue.
+  CompletableFuture<byte[]> submit(String machine, byte[] command) {
+    Undo undo = Objects.requireNonNull(undos.get(machine));
+    byte[] request = LocalStorePort.tagWithMachine(machine, command);
     Call call =
         new Call(
-            Pass.carried(() -> replica.submit(command, NO_TIMEOUT)), undo, scheduler.nanoTime());
+            Pass.carried(() -> replica.submit(request, NO_TIMEOUT)),
+            result -> undo.undo(command, result),
+            scheduler.nanoTime());
     synchronized (this) {
       pendingCalls.add(call);
       if (!timerScheduled) {

@@ -5,9 +5,10 @@
 /// | requests to the local replica | [ReplicaClient], [ReplicaGroup] |
 /// | keys | [Utf8KeyValues] on [StoredKeyValues] on [GroupStore] |
 /// | transactions | [OptimisticTransaction], [HotKeys], [MachineSteps] |
-/// | watches | [TextWatch] on [BatchedWatch] on [DirectUpdates] or [FeedUpdates] |
+/// | watches | [TextWatch] on [BatchedWatch] on [ReplicaUpdates] |
 /// | leases | [RenewedLeases] |
-/// | state machines, such as queues and topics | [StorePort], [MachineCalls], [StoreWaiter] |
+/// | state machines, such as queues and topics | [StorePort], [MachineCalls], [UndoableCommands] |
+/// | waiting for a job or a message | [StoreWaiter] on [MachineWatches] |
 /// | the standalone store | [OwnWrites] |
 /// | startup, backup and restore | [GroupSetup], [Backups], [OfflineRestore], [SupersededData] |
 /// | HTTP | [KvApi], [GroupApi], [StoreApi], and their routes |

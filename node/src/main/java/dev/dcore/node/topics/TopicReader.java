@@ -226,7 +226,7 @@ final class TopicReader {
   /// Returns whether to ask the leader instead. That is needed if the local replica has stopped,
   /// and it either has no new messages or has a different incarnation of the topic.
   private synchronized boolean isOutdated(TopicAnswer.Messages local) {
-    return waiter.store().isFrozen()
+    return waiter.store().watches().isFrozen()
         && (page(local).messages().isEmpty() || (incarnation != 0 && local.born() != incarnation));
   }
 

@@ -37,8 +37,7 @@ public final class TopicsFeature implements Feature, Served {
     this.payloads = payloads;
     TopicCalls calls = new TopicCalls(store.port());
     StoreWaiter waiter =
-        new StoreWaiter(
-            store.port(), TopicMachine.NAME, context.orderlyStop(), context.scheduler());
+        new StoreWaiter(store, TopicMachine.NAME, context.orderlyStop(), context.scheduler());
     this.topics =
         new Topics(new LocalTopics(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
     calls.machine().refuseUnlessShared(store, TopicCommand.Publish.class);
