@@ -3,6 +3,7 @@ package dev.dcore.adapters.coordinators;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
@@ -43,7 +44,8 @@ final class SilentStore implements KvStore {
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
     if (refusals.getAndDecrement() > 0) {
-      return CompletableFuture.failedFuture(new KvStoreFailed("no agent answers", false));
+      return CompletableFuture.failedFuture(
+          new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, "no agent answers"));
     }
     return silent ? new CompletableFuture<>() : store.ask(query, level);
   }

@@ -1,7 +1,6 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 
@@ -14,14 +13,5 @@ public class KvStoreFailed extends DcoreException {
   /// whether the failure is [#indeterminate], which means that the request may have taken effect.
   public KvStoreFailed(ErrorCode code, String message) {
     super(code, message);
-  }
-
-  /// Creates a failure with the code [ErrorCode#INDETERMINATE] if `indeterminate` is true, and
-  /// [ErrorCode#FAILED_PRECONDITION] otherwise.
-  ///
-  /// @hidden
-  @Internal
-  public KvStoreFailed(String message, boolean indeterminate) {
-    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, message);
   }
 }

@@ -137,12 +137,6 @@ public final class ConfigurationDuty implements Duty {
   }
 
   @Override
-  public void onFailure(String subject, String reason, boolean outcomeUnknown) {
-    onFailure(
-        subject, outcomeUnknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
-  }
-
-  @Override
   public void onFailure(String subject, ErrorCode code, String reason) {
     // The subject identifies the request that failed. Without a session, the program can only
     // observe its keys: it receives their values but does not vote.

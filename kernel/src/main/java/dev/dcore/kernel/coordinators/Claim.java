@@ -230,9 +230,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         scans = true;
         readQueue(nowNanos, effects);
       }
-      case HolderInput.Failed(int number, String reason, boolean outcomeUnknown) -> {
+      case HolderInput.Failed(int number, ErrorCode code, String reason) -> {
         if (number == request || number == watch) {
-          enqueueInDoubt |= outcomeUnknown && state == State.ENQUEUING;
+          enqueueInDoubt |= code.indeterminate() && state == State.ENQUEUING;
           answered = true;
           onFailure(nowNanos, reason, effects);
         }

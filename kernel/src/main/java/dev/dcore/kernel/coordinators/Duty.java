@@ -39,15 +39,9 @@ public interface Duty {
     return List.of(KeyRange.ALL);
   }
 
-  /// Called when a write has failed. The duty decides again after a pause.
-  ///
-  /// @param outcomeUnknown whether the write may still take effect
-  default void onFailure(String subject, String reason, boolean outcomeUnknown) {}
-
-  /// Like [#onFailure(String, String, boolean)], for a duty that needs the failure's code.
-  default void onFailure(String subject, ErrorCode code, String reason) {
-    onFailure(subject, reason, code.indeterminate());
-  }
+  /// Called when a write has failed. The duty decides again after a pause. If the code is
+  /// indeterminate, the write may still take effect.
+  default void onFailure(String subject, ErrorCode code, String reason) {}
 
   /// Accepts the writes of one review.
   interface Writes {

@@ -78,7 +78,7 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
       }
       case HolderInput.Failed failed when state == State.OPENING && failed.code().isDenial() ->
           end(failed.reason(), effects);
-      case HolderInput.Failed(int requestId, String reason, boolean _) -> {
+      case HolderInput.Failed(int requestId, var _, String reason) -> {
         if (sentNanos.remove(requestId) != null) {
           onFailure(nowNanos, reason, effects);
         }

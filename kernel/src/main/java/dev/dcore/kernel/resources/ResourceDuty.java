@@ -1,5 +1,6 @@
 package dev.dcore.kernel.resources;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.coordinators.Duty;
@@ -66,10 +67,9 @@ public final class ResourceDuty implements Duty {
   }
 
   @Override
-  public void onFailure(String subject, String reason, boolean outcomeUnknown) {
-    if (outcomeUnknown && subject.startsWith(Placing.SUBJECT)) {
+  public void onFailure(String subject, ErrorCode code, String reason) { if (code.indeterminate() && subject.startsWith(Placing.SUBJECT)) {
       placing.onOutcomeUnknown(subject);
-    } else if (!outcomeUnknown && subject.startsWith(Hosting.SUBJECT)) {
+    } else if (!code.indeterminate() && subject.startsWith(Hosting.SUBJECT)) {
       hosting.onRefused(subject, reason);
     }
   }

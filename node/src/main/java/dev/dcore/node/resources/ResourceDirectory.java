@@ -80,8 +80,7 @@ public final class ResourceDirectory {
       }
 
       @Override
-      public void onFailure(String subject, String reason, boolean unknown) {
-        controller.onFailure(subject, reason, unknown);
+      public void onFailure(String subject, ErrorCode code, String reason) { controller.onFailure(subject, code, reason);
       }
 
       @Override
