@@ -2,12 +2,8 @@ package dev.dcore.node;
 
 import dev.dcore.io.runtime.ClosedReplica;
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.consensus.Quorum;
-import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
-import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.HistoryUsage;
@@ -79,14 +75,6 @@ public abstract class Group {
   /// Returns the status of this node's replica.
   public abstract CompletableFuture<GroupAnswer.Status> status();
 
-  /// Returns the store's size and capacity in bytes, according to this node's replica.
-  ///
-  /// @hidden
-  @Internal
-  public CompletableFuture<GroupAnswer.Usage> usage() {
-    throw Fakes.notOverridden(this);
-  }
-
   /// Returns how much history of the key-value store this node's replica retains.
   public abstract CompletableFuture<HistoryUsage> history();
 
@@ -106,27 +94,6 @@ public abstract class Group {
   /// other member with a replica is unreachable and not [written off][Node#writeOff]. It writes off
   /// the voters that have left, so make sure that none has restarted behind a partition.
   public CompletableFuture<Void> takeOver() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Returns the voters with their tags, and whether the live voters can commit a write. This is
-  /// the local node's view; the leader's is the most accurate. Use [Quorum#without] to compute
-  /// which failures the store would survive.
-  ///
-  /// @hidden
-  @Internal
-  public CompletableFuture<Quorum> quorum() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Sets the quorum policy, a condition that writes must meet in addition to a majority. Fails if
-  /// the live voters do not meet it.
-  ///
-  /// @param force whether to set the policy even if the live voters do not meet it; writes then
-  ///   wait until they do
-  /// @hidden
-  @Internal
-  public CompletableFuture<Void> setPolicy(QuorumPolicy policy, boolean force) {
     throw Fakes.notOverridden(this);
   }
 
@@ -152,23 +119,13 @@ public abstract class Group {
   /// @throws IOException if writing fails, or the replica has no readable state
   public abstract long backup(OutputStream out) throws IOException, InterruptedException;
 
-  /// Returns a view of everything in this node's replica, without consulting other replicas. Use it
-  /// to recover after the permanent loss of a majority. The caller must close the view.
+  /// Backs up the replica in the data directory of a stopped node. The backup contains everything
+  /// in the replica, plus the node's access grants, revoked credentials and replicated data types.
+  /// The directory is not modified.
   ///
-  /// The view can differ from the committed state. It includes the latest writes that the replica
-  /// received, even if they were never acknowledged, and lacks acknowledged writes that never
-  /// reached this replica. A backup made from the view is marked to show this. This method also
-  /// works on a stopped replica whose state is intact.
-  ///
-  /// @hidden
-  @Internal
-  public CompletableFuture<StateView> stateAlone() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Backs up the replica in the data directory of a stopped node. The backup contains the state
-  /// described at [#stateAlone], plus the node's access grants, revoked credentials and replicated
-  /// data types. The directory is not modified.
+  /// The backup can differ from the committed state, and is marked to show this. It includes the
+  /// latest writes that the replica received, even if they were never acknowledged, and lacks
+  /// acknowledged writes that never reached this replica.
   ///
   /// @param file the backup file to write. An existing file is replaced
   /// @return warnings about the replica, for example that its log is damaged

@@ -2,7 +2,6 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -10,7 +9,6 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchOptions;
-import dev.dcore.node.base.Fakes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -127,16 +125,6 @@ public abstract class KeyValues {
   /// attached to it are deleted. Renew it with [#keepAlive], or use [TextKeyValues#lease], which
   /// renews automatically.
   public abstract CompletableFuture<KvAnswer.Granted> grantLease(Duration timeToLive);
-
-  /// Returns a page of leases, ordered by ID.
-  ///
-  /// @param after the ID to resume after, or 0 to start at the first
-  /// @param limit the maximum number of leases, up to 1,000
-  /// @hidden
-  @Internal
-  public CompletableFuture<KvAnswer.Leases> leases(long after, int limit) {
-    throw Fakes.notOverridden(this);
-  }
 
   /// Renews a lease for its full time to live, measured from this call. A renewal costs no write.
   ///

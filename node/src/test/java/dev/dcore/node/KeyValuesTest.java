@@ -12,6 +12,7 @@ import dev.dcore.io.coordinators.MemoryStore;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -46,7 +47,11 @@ class KeyValuesTest {
       long before = keys.put(bytes("b0"), bytes("v"), lease).join().revision();
       assertEquals(new KvAnswer.Revoked(before + 1, KEYS), keys.revokeLease(lease).join());
       assertEquals(0, keys.count());
-      assertEquals(List.of(), keys.leases(0, 9).join().leases());
+      assertEquals(
+          List.of(),
+          ((KvAnswer.Leases)
+                  keys.store().ask(new KvQuery.Leases(0, 9), ReadLevel.LINEARIZABLE).join())
+              .leases());
       assertEquals(List.of(), keys.list(bytes(""), null, 9, ReadLevel.LOCAL).join().items());
     }
   }

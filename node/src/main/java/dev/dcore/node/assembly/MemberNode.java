@@ -143,7 +143,7 @@ public final class MemberNode extends Node {
 
   @Override
   public Optional<Group> group() {
-    return store.group();
+    return store.group().map(Group.class::cast);
   }
 
   @Override

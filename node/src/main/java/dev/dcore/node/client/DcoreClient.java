@@ -3,21 +3,13 @@ package dev.dcore.node.client;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Configuration;
-import dev.dcore.node.Crdts;
 import dev.dcore.node.Dcore;
-import dev.dcore.node.JobQueue;
-import dev.dcore.node.KeptTopic;
-import dev.dcore.node.ReplicatedMachine;
-import dev.dcore.node.Requests;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Trust;
@@ -118,15 +110,6 @@ public abstract class DcoreClient implements Dcore {
   // ----------------------------------------------------------------------------------------- Dcore
 
   @Override
-  public abstract String name();
-
-  @Override
-  public abstract List<Member> members() throws DcoreException, InterruptedException;
-
-  @Override
-  public abstract TextKeyValues keyValues();
-
-  @Override
   public abstract LinearizableStore locks() throws KvStoreFailed;
 
   @Override
@@ -134,21 +117,6 @@ public abstract class DcoreClient implements Dcore {
 
   @Override
   public abstract Catalogue services() throws KvStoreFailed, InterruptedException;
-
-  @Override
-  public abstract <T> JobQueue<T> queue(String name, Class<T> type);
-
-  @Override
-  public abstract <T> KeptTopic<T> durableTopic(String name, Class<T> type);
-
-  @Override
-  public abstract Crdts crdts();
-
-  @Override
-  public abstract Requests requests();
-
-  @Override
-  public abstract ReplicatedMachine stateMachine(String name);
 
   /// Shuts down as [Dcore#close] describes, and then closes the connections. This also closes the
   /// views from [#withCodec], [#withName] and [#within].

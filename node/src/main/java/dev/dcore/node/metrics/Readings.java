@@ -24,7 +24,6 @@ import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Aggregate;
-import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeHealth;
 import dev.dcore.node.aggregates.Results;
@@ -38,6 +37,7 @@ import dev.dcore.node.security.CertificateStatus;
 import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.LastBackup;
+import dev.dcore.node.store.ReplicaGroup;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.topics.TopicsFeature;
 import java.io.IOException;
@@ -130,7 +130,7 @@ final class Readings {
         .filter(_ -> members.stream().limit(1).noneMatch(Flag.WITHOUT_REPLICA::marks))
         .ifPresent(
             group -> {
-              readings.store(group, members);
+              readings.store((ReplicaGroup) group, members);
               readings.backup(features);
               // Skip these queries until the store has bootstrapped and reports a Raft role. Before
               // that, they would block.
@@ -227,7 +227,7 @@ final class Readings {
     }
   }
 
-  private void store(Group group, List<Member> members) {
+  private void store(ReplicaGroup group, List<Member> members) {
     GroupAnswer.Status status = awaitOrNull(group.status());
     GroupAnswer.Usage usage = awaitOrNull(group.usage());
     if (status != null) {

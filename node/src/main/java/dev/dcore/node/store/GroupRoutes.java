@@ -45,7 +45,7 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
   /// Returns the Raft group of the node's replicated store.
   ///
   /// @throws RequestRefused if the node has no replicated store
-  public Group group() throws RequestRefused {
+  public ReplicaGroup group() throws RequestRefused {
     return store
         .group()
         .orElseThrow(
@@ -61,7 +61,7 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
 
   /// Returns the replica's status, with members' names in place of ids where they are known.
   public GroupStatus status() throws RequestRefused, InterruptedException {
-    Group group = group();
+    ReplicaGroup group = group();
     GroupAnswer.Status status = await(group.status());
     GroupAnswer.Usage usage = await(group.usage());
     RaftStatus raft = status.raft();

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Implements [KvStore] on top of the built-in replicated store. It encodes each command and query,
 /// and sends it through this node's [ReplicaClient]. Once it is closed, its watches end and further
@@ -45,10 +46,16 @@ public final class GroupStore implements KvStore, Holders.Shared {
           Guarantees.Durability.MAJORITY);
 
   private final ReplicaClient replica;
+
+  /// Records the times of writes, so that this store can later be merged with those of other
+  /// members. Null unless the store is standalone (unreplicated).
+  private final @Nullable OwnWrites ownWrites;
+
   private final Set<ReplicaUpdates> openWatches = new OrderedSet<>();
   private volatile boolean closed;
 
-  public GroupStore(ReplicaClient replica) {
+  GroupStore(ReplicaClient replica, @Nullable OwnWrites ownWrites) {
+    this.ownWrites = ownWrites;
     this.replica = replica;
   }
 
@@ -73,9 +80,8 @@ public final class GroupStore implements KvStore, Holders.Shared {
   }
 
   private CompletableFuture<KvAnswer> submit(KvMutation command, Fence fence) {
-    // In a standalone store, `recorded` delays the answer until the key ranges that the command
-    // deleted have been written to disk.
-    return replica.recorded(command, submit(KvMessages.MUTATIONS.encode(command), fence));
+    CompletableFuture<KvAnswer> answer = submit(KvMessages.MUTATIONS.encode(command), fence);
+    return ownWrites == null ? answer : ownWrites.recorded(command, answer);
   }
 
   @Override
@@ -107,13 +113,15 @@ public final class GroupStore implements KvStore, Holders.Shared {
         GroupStore::toStoreFailure);
   }
 
-  /// Reports the revision of a committed write to the replica client and to `onCommit`. Returns the
+  /// Reports the revision of a committed write to [#ownWrites] and to `onCommit`. Returns the
   /// answer unchanged.
   private KvAnswer reportCommit(KvAnswer answer, LongConsumer onCommit) {
     if (answer instanceof KvAnswer.Stored
         || answer instanceof KvAnswer.Deleted
         || answer instanceof KvAnswer.Decided) {
-      replica.written(answer.revision());
+      if (ownWrites != null) {
+        ownWrites.written(answer.revision());
+      }
       onCommit.accept(answer.revision());
     }
     return answer;

@@ -7,7 +7,6 @@ import dev.dcore.kernel.consensus.Quorum;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.node.Group;
 import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.store.GroupApi.QuorumStatus;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
     server.serve(GroupApi.SET_POLICY, this::set);
   }
 
-  private Group group() throws RequestRefused {
+  private ReplicaGroup group() throws RequestRefused {
     if (store.group().isEmpty() && store.hasConsensus()) {
       throw new RequestRefused(
           409,
@@ -37,7 +36,7 @@ record QuorumRoutes(GroupRoutes groups, StoreFeature store) {
   ///
   /// @param assumedFailed the names or tags of the voters to treat as failed
   private QuorumStatus status(List<String> assumedFailed) throws RequestRefused {
-    Group group = group();
+    ReplicaGroup group = group();
     RaftStatus raft = await(group.status()).raft();
     Quorum actual = await(group.quorum());
     Quorum assumed = assumedFailed.isEmpty() ? actual : actual.without(assumedFailed);

@@ -1,7 +1,11 @@
 package dev.dcore.node.store;
 
 import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Group;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.OrderlyStop;
@@ -37,7 +41,7 @@ public final class RenewedLeases {
   /// Begins to renew a lease that was just granted.
   ///
   /// @param requestedNanos when the grant was requested, by the scheduler's clock
-  public Lease renew(KeyValues store, long id, Duration timeToLive, long requestedNanos) {
+  Lease renew(KeyValues store, long id, Duration timeToLive, long requestedNanos) {
     Lease lease = new Lease(store, id, timeToLive, requestedNanos);
     activeLeases.add(lease);
     lease.schedule();
@@ -56,13 +60,43 @@ public final class RenewedLeases {
         .handle((_, _) -> true);
   }
 
-  /// One lease and its renewals. Users see it as a [dev.dcore.node.KeptLease].
-  public final class Lease {
+  /// Returns the lease's ID, for attaching a key to the lease.
+  ///
+  /// @throws IllegalArgumentException if the ID is 0, as it is for a mock. The store reads 0 as "no
+  ///   lease", so the key would never expire
+  static long idOf(KeptLease lease) {
+    long id = lease.id();
+    if (id == 0) {
+      throw new IllegalArgumentException(
+          "expected a lease that the store has granted, but got a " + lease.getClass().getName());
+    }
+    return id;
+  }
+
+  /// Waits for a write that uses a lease, and marks the lease as lost if the store no longer has
+  /// it.
+  static <T> T await(KeptLease handle, CompletableFuture<T> write)
+      throws GroupFailed, InterruptedException {
+    try {
+      return Utf8KeyValues.await(write);
+    } catch (GroupFailed e) {
+      if (handle instanceof Lease renewed) {
+        renewed.onFailure(e);
+      }
+      throw e;
+    }
+  }
+
+  /// One lease and its renewals.
+  public final class Lease extends KeptLease {
     private final KeyValues store;
     private final long id;
     private final Duration timeToLive;
 
-    // Guarded by this.
+    /// Not this object, whose monitor a user could hold.
+    private final Object lock = new Object();
+
+    // Guarded by the lock.
     private boolean renews = true;
     private @Nullable Future<?> next;
 
@@ -79,10 +113,12 @@ public final class RenewedLeases {
       this.expiryNanos = requestedNanos + timeToLive.toNanos();
     }
 
+    @Override
     public long id() {
       return id;
     }
 
+    @Override
     public boolean held() {
       return lastsFor(timeToLive.toNanos() / SAFETY_MARGIN_DIVISOR);
     }
@@ -91,9 +127,14 @@ public final class RenewedLeases {
       return !ended && expiryNanos - scheduler.nanoTime() > nanos;
     }
 
-    public CompletableFuture<?> revoke() {
+    @Override
+    public void close() {
+      boolean _ = Uninterruptibly.await(revoke(), Group.TIMEOUT);
+    }
+
+    private CompletableFuture<?> revoke() {
       ended = true;
-      stopRenewing();
+      release();
       try {
         return store.revokeLease(id).thenApply(_ -> true).exceptionallyCompose(this::retryIfShed);
       } catch (IllegalStateException e) {
@@ -109,28 +150,33 @@ public final class RenewedLeases {
           : CompletableFuture.failedFuture(failure);
     }
 
-    public synchronized void stopRenewing() {
-      activeLeases.remove(this);
-      renews = false;
-      if (next != null) {
-        next.cancel(false);
+    @Override
+    public void release() {
+      synchronized (lock) {
+        activeLeases.remove(this);
+        renews = false;
+        if (next != null) {
+          next.cancel(false);
+        }
       }
     }
 
     /// Handles a failed call that used this lease. `NOT_FOUND` means that the lease is gone for
     /// good. After any other failure, the next renewal may still succeed.
-    public void onFailure(Throwable failure) {
+    private void onFailure(Throwable failure) {
       if (ErrorCode.of(failure) == ErrorCode.NOT_FOUND) {
         ended = true;
       }
     }
 
-    private synchronized void schedule() {
-      if (!lastsFor(0)) {
-        stopRenewing();
-      }
-      if (renews) {
-        next = scheduler.upkeep().after(timeToLive.dividedBy(RENEWALS_PER_TTL), this::renew);
+    private void schedule() {
+      synchronized (lock) {
+        if (!lastsFor(0)) {
+          release();
+        }
+        if (renews) {
+          next = scheduler.upkeep().after(timeToLive.dividedBy(RENEWALS_PER_TTL), this::renew);
+        }
       }
     }
 

@@ -13,8 +13,6 @@ import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.FeedMessages;
 import dev.dcore.kernel.store.Fence;
-import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchMessages;
@@ -38,7 +36,6 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,26 +82,17 @@ public final class ReplicaClient {
   private final StoreTiming timing;
   private final Duration timeout;
 
-  /// Records the times of writes, so that this store can later be merged with those of other
-  /// members. Null unless the store is standalone (unreplicated).
-  private final @Nullable OwnWrites ownWrites;
-
   private final List<RequestListener> listeners = new CopyOnWriteArrayList<>();
   private volatile WriteObserver observer = () -> _ -> {};
 
-  ReplicaClient(
-      NodeContext context,
-      Backups backups,
-      Supplier<Refusal> guard,
-      @Nullable OwnWrites ownWrites,
-      StoreTiming timing) {
+  ReplicaClient(NodeContext context, Backups backups, Supplier<Refusal> guard, StoreTiming timing) {
+
     this.backups = backups;
     this.context = context;
     this.holders = new Holders(context::isDown);
     this.timing = timing;
     this.timeout = timing.outlastingFailover(Group.TIMEOUT);
     this.guard = guard;
-    this.ownWrites = ownWrites;
   }
 
   public NodeContext context() {
@@ -211,20 +199,6 @@ public final class ReplicaClient {
   /// Reports the start of a write; see [WriteObserver#begin].
   public LongConsumer beginWrite() {
     return observer.begin();
-  }
-
-  /// In a standalone store, records that this revision was written at the current time.
-  void written(long revision) {
-    if (ownWrites != null) {
-      ownWrites.written(revision);
-    }
-  }
-
-  /// In a standalone store, records which keys the command deleted.
-  ///
-  /// @return the same answer, delayed until that record is durable
-  CompletableFuture<KvAnswer> recorded(KvMutation command, CompletableFuture<KvAnswer> answer) {
-    return ownWrites == null ? answer : ownWrites.recorded(command, answer);
   }
 
   public <T> CompletableFuture<T> submit(

@@ -66,12 +66,9 @@ public final class ReplicaGroup extends Group {
           + " and has caught up";
 
   private final ReplicaClient replica;
-  final StoredKeyValues keys;
 
   ReplicaGroup(ReplicaClient replica) {
     this.replica = replica;
-    this.keys =
-        new StoredKeyValues(new GroupStore(replica), replica, replica.context().scheduler());
   }
 
   @Override
@@ -112,7 +109,7 @@ public final class ReplicaGroup extends Group {
     return replica.request(new GroupRequest.AskStatus(), GroupAnswer.Status.class);
   }
 
-  @Override
+  /// Returns the store's size and capacity in bytes, according to this node's replica.
   public CompletableFuture<GroupAnswer.Usage> usage() {
     return replica.request(new GroupRequest.AskUsage(), GroupAnswer.Usage.class);
   }
@@ -191,7 +188,9 @@ public final class ReplicaGroup extends Group {
             });
   }
 
-  @Override
+  /// Returns the voters with their tags, and whether the live voters can commit a write. This is
+  /// the local node's view; the leader's is the most accurate. Use [Quorum#without] to compute
+  /// which failures the store would survive.
   public CompletableFuture<Quorum> quorum() {
     return status()
         .thenCombine(
@@ -226,7 +225,11 @@ public final class ReplicaGroup extends Group {
     return new Quorum(raft.configuration(), voters);
   }
 
-  @Override
+  /// Sets the quorum policy, a condition that writes must meet in addition to a majority. Fails if
+  /// the live voters do not meet it.
+  ///
+  /// @param force whether to set the policy even if the live voters do not meet it; writes then
+  ///   wait until they do
   public CompletableFuture<Void> setPolicy(QuorumPolicy policy, boolean force) {
     return change(new GroupRequest.SetPolicy(policy, force));
   }
@@ -284,9 +287,13 @@ public final class ReplicaGroup extends Group {
     }
   }
 
-  /// Returns this replica's state without consulting the other replicas. It may include writes that
-  /// were never acknowledged, and lack writes that were.
-  @Override
+  /// Returns a view of everything in this node's replica, without consulting other replicas. Use it
+  /// to recover after the permanent loss of a majority. The caller must close the view.
+  ///
+  /// The view can differ from the committed state. It includes the latest writes that the replica
+  /// received, even if they were never acknowledged, and lacks acknowledged writes that never
+  /// reached this replica. A backup made from the view is marked to show this. This method also
+  /// works on a stopped replica whose state is intact.
   public CompletableFuture<StateView> stateAlone() {
     CompletableFuture<StateView> state = new CompletableFuture<>();
     var _ =

@@ -69,6 +69,7 @@ public final class StoreFeature implements Feature, Served {
   private final OwnWrites ownWrites;
   private final ReplicaClient replica;
   private final ReplicaGroup home;
+  private final StoredKeyValues homeKeys;
   private final LocalStorePort port;
   private final UndoableCommands undoable;
   private final MachineWatches watches;
@@ -133,8 +134,9 @@ public final class StoreFeature implements Feature, Served {
     ImplicitStore implicit = new ImplicitStore(context, hasSeeds);
     boolean isImplicit = !hasGroup && choice.fallback() == StoreChoice.Fallback.IMPLICIT;
     Supplier<Refusal> guard = isImplicit ? implicit::refusal : () -> Refusal.NONE;
-    this.replica = new ReplicaClient(context, backups, guard, hasGroup ? null : ownWrites, timing);
+    this.replica = new ReplicaClient(context, backups, guard, timing);
     this.home = new ReplicaGroup(replica);
+    this.homeKeys = new StoredKeyValues(connectHome(), replica, context.scheduler());
     this.undoable = new UndoableCommands(replica);
     this.port = new LocalStorePort(replica, undoable);
     this.watches = new MachineWatches(replica, hasReplica);
@@ -151,8 +153,8 @@ public final class StoreFeature implements Feature, Served {
     this.splitKeys =
         gossip == null || gossipsKeys
             ? null
-            : new StoredKeyValues(new SplitStore(home.keys.store(), gossip), context.scheduler());
-    this.keptAccess = new KeptAccess(replica, home.keys, hasReplica && !hasUserMachine);
+            : new StoredKeyValues(new SplitStore(homeKeys.store(), gossip), context.scheduler());
+    this.keptAccess = new KeptAccess(replica, homeKeys, hasReplica && !hasUserMachine);
     context.onSuperseded(new SupersededData(replica, keptAccess)::save);
     port.guard(StorePort.KEYS, _ -> transactionRefusal());
   }
@@ -261,12 +263,12 @@ public final class StoreFeature implements Feature, Served {
   /// Returns the key-value API of the [#home] store. It differs from [#sharedKeyValues] if a
   /// coordinator holds the users' keys.
   public KeyValues homeKeys() {
-    return home.keys;
+    return homeKeys;
   }
 
   /// Opens a connection to [#homeKeys], which the caller closes.
   public KvStore connectHome() {
-    return new GroupStore(replica);
+    return new GroupStore(replica, hasGroup ? null : ownWrites);
   }
 
   /// Returns the interface for sending commands and queries to the state machines of the [#home]
@@ -283,7 +285,7 @@ public final class StoreFeature implements Feature, Served {
     return watches;
   }
 
-  public Optional<Group> group() {
+  public Optional<ReplicaGroup> group() {
     return hasGroup ? Optional.of(home) : Optional.empty();
   }
 
@@ -429,7 +431,7 @@ public final class StoreFeature implements Feature, Served {
 
   public StoredKeyValues sharedKeyValues() {
     StoredKeyValues external = externalKeys;
-    return external == null ? home.keys : external;
+    return external == null ? homeKeys : external;
   }
 
   /// Returns the [#sharedKeyValues] together with the keys of services and settings, for clients.
@@ -461,7 +463,7 @@ public final class StoreFeature implements Feature, Served {
       throw new IllegalStateException(
           context.name() + " has no keys until it has connected to its coordinator");
     }
-    return new Utf8KeyValues(sharedKeyValues(), leases, port);
+    return new Utf8KeyValues(sharedKeyValues(), leases, port, () -> false);
   }
 
   /// Revokes the leases of [#keyValues]; see [RenewedLeases#revokeAll]. Call it before closing the

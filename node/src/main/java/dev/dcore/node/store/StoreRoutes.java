@@ -26,14 +26,7 @@ import java.util.concurrent.Semaphore;
 
 /// Serves [StoreApi] from the node's replica or standalone store. Unless a local read is requested,
 /// a backup includes every write that was acknowledged before the request.
-final class StoreRoutes {
-  private final StoreFeature store;
-  private final Semaphore backupPermits;
-
-  StoreRoutes(StoreFeature store) {
-    this.store = store;
-    this.backupPermits = store.homeReplica().backups().permits();
-  }
+record StoreRoutes(StoreFeature store) {
 
   void serve(Server server) {
     server.serve(StoreApi.STATUS, _ -> status());
@@ -78,12 +71,8 @@ final class StoreRoutes {
   private StoreApi.Checkpoint checkpoint(boolean compact) throws RequestRefused {
     Group group = store.home();
     CheckpointEffect.Completed done = await(compact ? group.compact() : group.checkpoint());
-    return toResponse(
-        done,
-        store.group().isEmpty() ? files().logFirst() : await(group.status()).raft().boundary());
-  }
-
-  private StoreApi.Checkpoint toResponse(CheckpointEffect.Completed done, long logFirst) {
+    long logFirst =
+        store.group().isEmpty() ? files().logFirst() : await(group.status()).raft().boundary();
     return new StoreApi.Checkpoint(
         store.origin(),
         done.ordinal(),
@@ -112,7 +101,8 @@ final class StoreRoutes {
   /// Returns a writer that streams a backup while the store keeps accepting writes. The writer
   /// holds one of the backup permits until it finishes.
   private Answer.Writer backup(StoreApi.Backup request) throws RequestRefused {
-    if (!backupPermits.tryAcquire()) {
+    Semaphore permits = store.homeReplica().backups().permits();
+    if (!permits.tryAcquire()) {
       throw new RequestRefused(
           503,
           ErrorCode.OVERLOADED,
@@ -123,7 +113,7 @@ final class StoreRoutes {
       prepared = writer(request);
     } finally {
       if (prepared == null) {
-        backupPermits.release();
+        permits.release();
       }
     }
     Answer.Writer writer = prepared;
@@ -131,7 +121,7 @@ final class StoreRoutes {
       try {
         writer.write(out);
       } finally {
-        backupPermits.release();
+        permits.release();
       }
     };
   }
@@ -179,12 +169,12 @@ final class StoreRoutes {
 
   private StateView state(ReadLevel level)
       throws RequestRefused, IOException, InterruptedException {
-    Optional<Group> replicated = store.group();
+    Optional<ReplicaGroup> replicated = store.group();
     if (replicated.isEmpty()) {
       var _ = files();
       return store.homeReplica().snapshot();
     }
-    Group group = replicated.get();
+    ReplicaGroup group = replicated.get();
     if (level == ReadLevel.LOCAL) {
       // Use this replica's own state, without contacting a majority.
       return await(group.stateAlone());

@@ -330,12 +330,6 @@ public final class StoredKeyValues extends KeyValues {
   }
 
   @Override
-  public CompletableFuture<KvAnswer.Leases> leases(long after, int limit) {
-    KvQuery leases = new KvQuery.Leases(after, limit);
-    return read(store.ask(leases, ReadLevel.LINEARIZABLE), KvAnswer.Leases.class);
-  }
-
-  @Override
   public CompletableFuture<Duration> keepAlive(long lease) {
     return read(store.keepAlive(lease), KvAnswer.Granted.class)
         .thenApply(granted -> Duration.ofNanos(granted.ttlNanos()));

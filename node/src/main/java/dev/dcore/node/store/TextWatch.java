@@ -9,6 +9,7 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchOptions;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyChange;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.UpdateWatch;
@@ -56,27 +57,31 @@ public final class TextWatch implements Watch<KeyChange> {
   /// The last snapshot, as long as no underlying watch follows it.
   private KeyChange.@Nullable Snapshot polled;
 
-  /// Starts reading the first snapshot in the background.
-  ///
-  /// @param updates a watch of the prefix that has already started
-  public TextWatch(KeyValues store, byte[] prefix, Watch<KvUpdate> updates, Scheduler scheduler) {
+  private TextWatch(StoredKeyValues store, byte[] prefix) throws GroupFailed, InterruptedException {
     this.store = store;
     this.prefix = prefix;
-    this.updates = updates;
-    this.scheduler = scheduler;
+    this.updates = Utf8KeyValues.await(subscribe());
+    this.scheduler = store.scheduler();
     this.backoff = scheduler.backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
     this.snapshotFuture = scheduler.supply(this::list);
   }
 
-  /// Starts a watch of the changes to a prefix from now on.
-  static CompletableFuture<UpdateWatch> subscribe(KeyValues store, byte[] prefix) {
-    return store.watch(new KvWatch(KeyRange.ofPrefix(prefix), 0), WatchOptions.NONE);
+  /// Opens a watch, and waits until its first snapshot has been read.
+  static TextWatch open(StoredKeyValues store, byte[] prefix)
+      throws GroupFailed, InterruptedException {
+    TextWatch watch = new TextWatch(store, prefix);
+    try {
+      Utf8KeyValues.await(watch.snapshotFuture);
+      return watch;
+    } catch (GroupFailed | InterruptedException | RuntimeException e) {
+      watch.close();
+      throw e;
+    }
   }
 
-  /// Returns a future that completes when the first snapshot has been read. Call this method before
-  /// the first poll.
-  public CompletableFuture<?> firstRead() {
-    return snapshotFuture;
+  /// Starts a watch of the changes to the prefix from now on.
+  private CompletableFuture<UpdateWatch> subscribe() {
+    return store.watch(new KvWatch(KeyRange.ofPrefix(prefix), 0), WatchOptions.NONE);
   }
 
   @Override
@@ -198,7 +203,7 @@ public final class TextWatch implements Watch<KeyChange> {
   private void resubscribe() {
     if (updates.isClosed() && !closed) {
       try {
-        updates = subscribe(store, prefix).join();
+        updates = subscribe().join();
       } catch (CompletionException e) {
         if (!MachineWatches.meansNoReplica(ErrorCode.of(e))) {
           throw e;

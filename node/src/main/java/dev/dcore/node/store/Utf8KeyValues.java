@@ -27,15 +27,7 @@ public final class Utf8KeyValues extends TextKeyValues {
   private final StorePort machines;
   private final BooleanSupplier mayChangeStores;
 
-  /// Creates an instance whose calls always reach the same store.
-  ///
-  /// @param leases the component that renews the leases of this node or client
-  public Utf8KeyValues(StoredKeyValues store, RenewedLeases leases, StorePort machines) {
-    this(store, leases, machines, () -> false);
-  }
-
-  /// Creates an instance whose calls may reach different stores.
-  ///
+  /// @param leases renews the leases of this node or client
   /// @param mayChangeStores returns true if the agents have separate standalone stores, so that a
   ///   failover would change the store
   public Utf8KeyValues(
@@ -62,8 +54,8 @@ public final class Utf8KeyValues extends TextKeyValues {
   @Override
   public void put(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
-    RenewedLease.await(
-        lease, store.put(Texts.utf8(key), Texts.utf8(value), RenewedLease.idOf(lease)));
+    RenewedLeases.await(
+        lease, store.put(Texts.utf8(key), Texts.utf8(value), RenewedLeases.idOf(lease)));
   }
 
   @Override
@@ -95,10 +87,10 @@ public final class Utf8KeyValues extends TextKeyValues {
   public Compared putIfAbsent(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
     return toCompareResult(
-        RenewedLease.await(
+        RenewedLeases.await(
             lease,
             store.compareAndSet(
-                Texts.utf8(key), null, Texts.utf8(value), RenewedLease.idOf(lease))),
+                Texts.utf8(key), null, Texts.utf8(value), RenewedLeases.idOf(lease))),
         Optional.empty());
   }
 
@@ -155,22 +147,12 @@ public final class Utf8KeyValues extends TextKeyValues {
   public KeptLease lease(Duration timeToLive) throws GroupFailed, InterruptedException {
     long requestedNanos = store.scheduler().nanoTime();
     long id = await(store.grantLease(timeToLive)).lease();
-    return new RenewedLease(leases.renew(store, id, timeToLive, requestedNanos));
+    return leases.renew(store, id, timeToLive, requestedNanos);
   }
 
   @Override
   public Watch<KeyChange> watch(String prefix) throws GroupFailed, InterruptedException {
-    byte[] prefixBytes = Texts.utf8(prefix);
-    TextWatch watch =
-        new TextWatch(
-            store, prefixBytes, await(TextWatch.subscribe(store, prefixBytes)), store.scheduler());
-    try {
-      await(watch.firstRead());
-      return watch;
-    } catch (GroupFailed | InterruptedException | RuntimeException e) {
-      watch.close();
-      throw e;
-    }
+    return TextWatch.open(store, Texts.utf8(prefix));
   }
 
   private static Compared toCompareResult(KvAnswer.Decided decided, Optional<String> expected) {

@@ -39,7 +39,10 @@ class TextWatchTest {
   private final Disturbed store = new Disturbed();
   private final TextKeyValues keys =
       new Utf8KeyValues(
-          new StoredKeyValues(store, Scheduler.SYSTEM), new RenewedLeases(Scheduler.SYSTEM), null);
+          new StoredKeyValues(store, Scheduler.SYSTEM),
+          new RenewedLeases(Scheduler.SYSTEM),
+          null,
+          () -> false);
 
   @AfterEach
   void close() {

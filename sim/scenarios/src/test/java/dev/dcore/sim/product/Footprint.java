@@ -7,6 +7,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.node.Node;
+import dev.dcore.node.store.ReplicaGroup;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.product.Fleet.Role;
 import dev.dcore.sim.threads.Carrier;
@@ -59,7 +60,7 @@ final class Footprint {
   }
 
   private void addStore(Node node) throws Exception {
-    try (StateView state = node.group().orElseThrow().stateAlone().get()) {
+    try (StateView state = ((ReplicaGroup) node.group().orElseThrow()).stateAlone().get()) {
       for (Entry each :
           state.list(
               KeyRange.ofPrefix(new byte[0]), Integer.MAX_VALUE, OrderedView.Order.ASCENDING)) {

@@ -29,6 +29,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.store.ReplicaGroup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -80,7 +81,8 @@ class BackupTest {
         stopped = group.status().join().stopped();
       }
       assertTrue(stopped.contains("damaged"), stopped);
-      try (StateView state = group.stateAlone().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      try (StateView state =
+              ((ReplicaGroup) group).stateAlone().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
           OutputStream out = Files.newOutputStream(backup)) {
         BackupFormat.write(state, out);
       }

@@ -36,6 +36,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.store.ReplicaGroup;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.persistence.SimDisk;
 import java.time.Duration;
@@ -374,7 +375,9 @@ class EtcdServiceTest {
     int leader = cluster.leader();
     EtcdService etcd = MemberNode.of(cluster.node(leader % 3 + 1)).etcd();
     etcd.put(Put.of(KEY, NUL, 0)).get();
-    cluster.node(leader).group().orElseThrow().setPolicy(QuorumPolicy.parse("zones=2"), true).get();
+    ((ReplicaGroup) cluster.node(leader).group().orElseThrow())
+        .setPolicy(QuorumPolicy.parse("zones=2"), true)
+        .get();
     Thread.sleep(Duration.ofSeconds(10));
     assertFails(EtcdError.REFUSED, etcd.put(Put.of(KEY, NUL, 0)));
   }

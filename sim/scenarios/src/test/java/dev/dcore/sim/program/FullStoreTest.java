@@ -11,6 +11,9 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Registry;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
@@ -53,7 +56,10 @@ final class FullStoreTest {
     assertThrows(KvStoreFailed.class, () -> registry.announce(Map.of("k", "x".repeat(100))));
     var _ = keys.deleteAll(Bytes.utf8(FILLER), Integer.MAX_VALUE).get();
 
-    for (var lease : keys.leases(0, 10).get().leases()) {
+    for (var lease :
+        ((KvAnswer.Leases)
+                keys.store().ask(new KvQuery.Leases(0, 10), ReadLevel.LINEARIZABLE).get())
+            .leases()) {
       var _ = keys.revokeLease(lease.id()).get();
     }
     Thread.sleep(LinearizableStore.LEASE);

@@ -25,6 +25,7 @@ import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.security.Passes;
 import dev.dcore.node.security.SecurityFeature;
+import dev.dcore.node.store.ReplicaGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ final class GrantedNamesTest {
       assertTrue(passes(node).ofCertificate("gateway").isEmpty());
 
       long unfolded = secrets.all("access/").size();
-      long storeBytes = node.group().orElseThrow().usage().get().heldBytes();
+      long storeBytes = ((ReplicaGroup) node.group().orElseThrow()).usage().get().heldBytes();
       assertTrue(storeBytes < (160 << 10) + 500 * unfolded, storeBytes + " bytes");
       assertTrue(storeAccepts(node, lasting));
       assertTrue(storeAccepts(node, Passes.unnamed("gateway")));

@@ -9,6 +9,7 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.store.ReplicaGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,9 @@ class TakeOverTest {
     var _ = survivors.getLast().queue("jobs", String.class).work((job, _) -> jobs.add(job));
     assertEquals("waiting", jobs.take());
     assertTrue(light.locks().lock("l").acquire(Duration.ofSeconds(30)).fencingToken() > token);
-    assertEquals(3, survivors.getFirst().group().orElseThrow().quorum().get().voters().size());
+    assertEquals(
+        3,
+        ((ReplicaGroup) survivors.getFirst().group().orElseThrow()).quorum().get().voters().size());
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
@@ -649,7 +650,11 @@ final class TeamsTest {
       }
       assertForbidden(() -> keys.put(key, key, shopsLease).get());
       assertForbidden(() -> keys.keepAlive(shopsLease).get());
-      assertEquals(List.of(), keys.leases(0, 1_000).get().leases());
+      assertEquals(
+          List.of(),
+          ((KvAnswer.Leases)
+                  keys.store().ask(new KvQuery.Leases(0, 1_000), ReadLevel.LINEARIZABLE).get())
+              .leases());
 
       // The team does not own the lease that a TTL creates either, but its key may stay attached.
       assertTrue(keys.compareAndSet(key, key, utf8("new")).get().succeeded());
