@@ -15,9 +15,9 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/// Records which keys belong to which lease. A key's znode holds only its value, so that clients of
-/// release 0.2 of this library can read it. A put with a lease therefore writes two index znodes in
-/// the same `multi` transaction as the key:
+/// Records which keys belong to which lease. A key's znode holds only its value, so that a put
+/// without a lease is a single request. A put with a lease therefore writes two index znodes in the
+/// same `multi` transaction as the key:
 ///
 /// - The *binding* maps the key to its lease.
 /// - The *member* lists the key in the lease's member directory.
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: a binding is valid only while it has the same `mzxid` as the key, which means that
 /// one transaction wrote both.
 ///
-/// Any write of the key alone, even by release 0.2, thus detaches the key from its lease, and its
-/// index znodes become *stale*. Stale znodes are deleted when the lease ends. They are also
-/// *pruned* periodically as keys are added to the lease.
+/// Any write of the key alone thus detaches the key from its lease, and its index znodes become
+/// *stale*. Stale znodes are deleted when the lease ends. They are also *pruned* periodically as
+/// keys are added to the lease.
 final class LeasedKeys {
   /// Maximum number of keys per lease, as in the other stores.
   static final int KEYS_MAX = 10_000;

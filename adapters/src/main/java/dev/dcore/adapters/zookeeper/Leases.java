@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A *checkpoint* appends a znode version (4 bytes) and the lease's age in nanoseconds (8 bytes).
-/// The age counts only while the znode has that version, so a renewal by any release cancels it.
+/// The age counts only while the znode has that version, so any renewal cancels it.
 ///
 /// A renewal rewrites the znode, and [Expiry] ends a lease that has not changed for its TTL.
 /// [LeasedKeys] records which keys belong to a lease, with one *member* znode for each key.

@@ -33,9 +33,9 @@ public record FenceComparisons(KvStore store, Fence fence) {
   /// The most keys that a blind write compares. The rest of a transaction's limit is to spare.
   private static final int COMPARED_MAX = 32;
 
-  /// Executes a command in the built-in store, which gets the fence with the command. An agent of
-  /// release 0.7 ignores that, so a put or a deletion also compares the keys. Those are the writes
-  /// that would overwrite the next holder's unseen.
+  /// Executes a command in the built-in store, which gets the fence with the command. During a
+  /// rolling upgrade an agent may ignore the fence, so a put or a deletion also compares the keys.
+  /// Those are the writes that would overwrite the next holder's unseen.
   public static CompletableFuture<KvAnswer> withBlindWriteCompared(
       KvMutation command, Fence fence, Function<KvMutation, CompletableFuture<KvAnswer>> execute) {
     return command instanceof KvOp write && !fence.isEmpty() && fence.keys().size() <= COMPARED_MAX

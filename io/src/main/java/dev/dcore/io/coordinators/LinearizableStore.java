@@ -36,8 +36,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// The state that all primitives of one program share.
   ///
   /// @param holder this program's name
-  private record Program(
-      SessionLoop loop, CounterBatcher additions, String holder, Registry programs) {}
+  private record Program(SessionLoop loop, Counters counters, String holder, Registry programs) {}
 
   /// Null in a test fake, which must override the methods that use this field.
   private final @Nullable Program program;
@@ -64,7 +63,9 @@ public class LinearizableStore implements Registry, AutoCloseable {
     SessionLoop loop = new SessionLoop(store, lease);
     Registry programs =
         new StoreRegistry(loop, Names.prefix("group", "programs"), name, announcers);
-    program = new Program(loop, new CounterBatcher(loop.store()), name, programs);
+    program =
+        new Program(
+            loop, new Counters(new FencedStore(loop.store(), loop.holders())), name, programs);
   }
 
   /// Uses the default session lease, [#LEASE].
@@ -182,8 +183,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// Returns the counter with this name. Its value outlives the programs that use it.
   public Counter counter(String name) {
     String key = Names.prefix("counter", name);
-    return new StoreCounter(
-        FencedStore.of(store()), program().additions, key.substring(0, key.length() - 1));
+    return program().counters.new Handle(key.substring(0, key.length() - 1));
   }
 
   /// Returns the registry of a named group of programs, such as the workers of one kind.

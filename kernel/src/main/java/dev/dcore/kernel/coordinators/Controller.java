@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -440,6 +441,33 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     @Override
     public void wakeAt(long nanos) {
       wakeNanos = Math.min(wakeNanos, nanos);
+    }
+  }
+
+  /// One range, from its scan to the end of its watch.
+  private static final class FollowedRange {
+    final KeyRange keys;
+
+    /// The revision at which each page of the scan was read, indexed by the page's last key. The
+    /// final page is not included. The scan already reflects changes up to that revision, so their
+    /// watch events are skipped.
+    final TreeMap<byte[], Long> pages = new TreeMap<>(Arrays::compareUnsigned);
+
+    /// The revision of the final page.
+    long lastPageRevision;
+
+    FollowedRange(KeyRange keys) {
+      this.keys = keys;
+    }
+
+    /// Returns the revision at which the scan read a key.
+    long revisionOf(byte[] key) {
+      Map.Entry<byte[], Long> page = pages.ceilingEntry(key);
+      return page == null ? lastPageRevision : page.getValue();
+    }
+
+    KvWatch watch() {
+      return new KvWatch(keys, revisionOf(keys.from()) + 1);
     }
   }
 }

@@ -26,9 +26,7 @@ import org.jspecify.annotations.NullMarked;
 //
 // - Threads pass one key between them. They would share a fencing token, and other programs could
 //   starve.
-// - A lock command in the state machine. It would not work on etcd and ZooKeeper, or queue with
-//   programs of older releases.
-// - The leader holds the waiter's call. It would save no round trip over the watch, and would need
-//   new agents.
+// - A lock command in the state machine. It would not work on etcd and ZooKeeper.
+// - The leader holds the waiter's call. It would save no round trip over the watch.
 // - `unlock` returns before the deletion is committed. A `tryLock` elsewhere could fail after the
 //   release.

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///          length:4 -1:4 0:1                  the end: the calls without a reply had no effect
 /// ```
 ///
-/// A holder's write follows a call of the kind [Kind#FENCE], which gets no reply. An agent of
-/// release 0.7 refuses that call, and executes the write all the same.
+/// A holder's write follows a call of the kind [Kind#FENCE], which gets no reply. An agent that
+/// does not know this kind refuses that call, and executes the write all the same.
 ///
 /// The agent submits calls in order, and replies as they complete. If the stream breaks before the
 /// end frame, the calls without a reply may or may not have taken effect.

@@ -9,15 +9,19 @@ import dev.dcore.node.base.Connections;
 import dev.dcore.node.client.DcoreClient.Directory;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.endpoints.Caller;
+import dev.dcore.node.endpoints.Endpoint;
+import dev.dcore.node.endpoints.Events;
+import dev.dcore.node.endpoints.Media;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.remote.RemoteApi.Describe;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -194,13 +198,6 @@ public final class Failover implements AutoCloseable {
   /// @param timeout the response timeout per agent
   public <T> T ask(boolean idempotent, Duration timeout, Attempt<T> attempt) throws IOException {
     return ask(new RetryPolicy(idempotent, () -> false), timeout, attempt);
-  }
-
-  /// Like [#ask(boolean, Duration, Attempt)], for a non-idempotent call that the caller can cancel
-  /// by completing `cancelled`. A cancelled call gets no response, but that is not the agent's
-  /// fault, so the client does not fail over.
-  <T> T ask(Future<?> cancelled, Duration timeout, Attempt<T> attempt) throws IOException {
-    return ask(new RetryPolicy(false, cancelled::isDone), timeout, attempt);
   }
 
   /// Opens a stream, failing over as for an idempotent call.
@@ -401,5 +398,40 @@ public final class Failover implements AutoCloseable {
   public void close() {
     closed = true;
     connections.close();
+  }
+
+  /// If no response arrives, a call throws [NoAnswer], whose code says whether it may have taken
+  /// effect.
+  private record FailoverCaller(Failover agents, Duration timeout) implements Caller {
+    @Override
+    public <Q, A> A call(Endpoint<Q, A> endpoint, Q request) throws IOException {
+      return agents.ask(
+          endpoint.isIdempotent(), timeout, agent -> Caller.of(agent).call(endpoint, request));
+    }
+
+    /// A cancelled call gets no response, but that is not the agent's fault, so the client does not
+    /// fail over.
+    @Override
+    public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> cancelled)
+        throws IOException {
+      return agents.ask(
+          new RetryPolicy(false, cancelled::isDone),
+          timeout,
+          agent -> Caller.of(agent).call(endpoint, request, cancelled));
+    }
+
+    /// There is no failover once the stream is open: if it breaks, the caller must open a new one.
+    @Override
+    public <Q, E> Events<E> stream(Endpoint<Q, Events<E>> endpoint, Q request) throws IOException {
+      return agents.ask(
+          endpoint.isIdempotent(), timeout, agent -> Caller.of(agent).stream(endpoint, request));
+    }
+
+    /// Does not fail over, because part of the body may already have been written.
+    @Override
+    public <Q> void copy(Endpoint<Q, Media> endpoint, Q request, OutputStream to)
+        throws IOException {
+      Caller.of(agents.current().within(timeout)).copy(endpoint, request, to);
+    }
   }
 }

@@ -3,15 +3,21 @@ package dev.dcore.node.remote;
 import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.store.Fence;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.client.DcoreClient.Directory;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.CallFrames.Call;
+import dev.dcore.node.remote.CallFrames.Kind;
 import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The transport layer of a `DcoreClient` or a long-running command. It provides remote access to a
 /// cluster's keys, state machines and admin API, all of which share one current agent and its
@@ -54,7 +60,7 @@ public final class Remote implements AutoCloseable {
   ///
   /// @param timeout how long to wait for each agent's response
   public StorePort store(Duration timeout) {
-    return new RemoteStorePort(pipeline, timeout, holders, Fence.NONE);
+    return new Port(pipeline, timeout, holders, Fence.NONE);
   }
 
   /// Returns a caller for the store operations that are plain HTTP endpoints.
@@ -98,5 +104,38 @@ public final class Remote implements AutoCloseable {
     closed = true;
     stores.forEach(RemoteKvStore::close);
     failover.close();
+  }
+
+  /// A client's [StorePort], which reaches the store's state machines through any agent.
+  record Port(CallPipeline pipeline, Duration timeout, Holders holders, Fence fence)
+      implements StorePort {
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> write(
+        Function<StorePort, CompletableFuture<T>> commands) {
+      return holders.write(
+          held ->
+              commands.apply(held.isEmpty() ? this : new Port(pipeline, timeout, holders, held)),
+          GroupFailed::new);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> passOn(CompletableFuture<byte[]> read) {
+      return holders.passOn(read);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(String machine, byte[] command) {
+      return pipeline.send(new Call(Kind.SUBMIT, machine, command.clone()).under(fence), timeout);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level) {
+      return pipeline.send(new Call(Kind.ASK, level, machine, query.clone()), timeout);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> askLeader(String machine, byte[] question) {
+      return pipeline.send(new Call(Kind.ASK_LEADER, machine, question.clone()), timeout);
+    }
   }
 }

@@ -114,12 +114,8 @@ public final class RemoteApi {
       @Field(value = "True if the keys replicate by gossip too.", optional = true)
           @Nullable Boolean gossipsKeys,
       @Field(flat = true) @Nullable Check check) {
-    /// Builds a description that clients of release 0.3 can still parse.
-    ///
-    /// Those clients predate gossip-replicated keys, and would reject the `reads` and `durability`
-    /// values that describe such keys. With gossip, these two fields therefore report the values of
-    /// a standalone store. Newer clients see that `gossipsKeys` is set, and substitute the real
-    /// values in `guarantees()`.
+    /// Builds the description. For keys that gossip replicates, `reads` and `durability` hold the
+    /// values of a standalone store, and [#guarantees] substitutes the real values.
     static Coordinator of(
         String name,
         String coordinator,

@@ -4,6 +4,8 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvUpdate;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.node.KeyWatch;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.context.Scheduler;
@@ -159,6 +161,42 @@ public final class BatchedWatch extends UpdateWatch {
         closed = true;
       }
       lock.notifyAll();
+    }
+  }
+
+  /// Adapts an [UpdateWatch] to the simpler [KeyWatch] interface. The underlying watch must have
+  /// been opened without progress reports.
+  public static final class Plain extends KeyWatch {
+    private final UpdateWatch updates;
+
+    Plain(UpdateWatch updates) {
+      this.updates = updates;
+    }
+
+    @Override
+    public long revision() {
+      return updates.revision();
+    }
+
+    @Override
+    public @Nullable WatchNotice poll(Duration timeout) throws InterruptedException {
+      KvUpdate next = updates.poll(timeout);
+      return next == null ? null : PlainNotices.notice(next);
+    }
+
+    @Override
+    public boolean isClosed() {
+      return updates.isClosed();
+    }
+
+    @Override
+    public String closeReason() {
+      return updates.closeReason();
+    }
+
+    @Override
+    public void close() {
+      updates.close();
     }
   }
 }

@@ -203,8 +203,8 @@ public final class KeptAccess implements Feature {
           AccountMerge.differences(saved.wanted(), current.accounts());
       if (!unchangedSinceRestore && !floorAtLeast(rankFloor, 1)) {
         // The accounts changed after the restore, but the rank floor was never raised. So the
-        // change came from an agent of release 0.4, which does not record the items that it
-        // changes. Merging could undo that change, so discard the saved accounts.
+        // change is stored without a record of its items. Merging could undo it, so discard the
+        // saved accounts.
         report(new TreeSet<>(), differingItems);
         return;
       }

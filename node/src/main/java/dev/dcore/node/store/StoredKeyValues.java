@@ -167,8 +167,9 @@ public final class StoredKeyValues extends KeyValues {
       return transact(swap).exceptionallyCompose(this::onFailed).thenCompose(this::onDecided);
     }
 
-    /// An older or external store refuses a swap without [comparing][KvSwap#comparison] it. If the
-    /// value differs, the caller still gets a mismatch instead of the error.
+    /// An external store, or a member during a rolling upgrade, may refuse a swap without
+    /// [comparing][KvSwap#comparison] it. If the value differs, the caller still gets a mismatch
+    /// instead of the error.
     private CompletableFuture<KvAnswer.Decided> onFailed(Throwable failure) {
       ErrorCode code = ErrorCode.of(failure);
       if (code == ErrorCode.STORE_FULL || code == ErrorCode.PERMISSION_DENIED) {
@@ -271,8 +272,8 @@ public final class StoredKeyValues extends KeyValues {
             part -> splitByClient ? scanPart(part, scan.range(), level) : query(part, level)));
   }
 
-  /// An agent of release 0.7 refuses a part in which the client may read nothing. Such a part is
-  /// empty if the client may list the whole range.
+  /// During a rolling upgrade, an agent may refuse a part in which the client may read nothing.
+  /// Such a part is empty if the client may list the whole range.
   private CompletableFuture<KvAnswer.Found> scanPart(
       KvQuery.Scan part, KeyRange whole, ReadLevel level) {
     return query(part, level)
@@ -342,7 +343,7 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KeyWatch> watch(KvWatch watch) {
-    return open(watch, WatchOptions.NONE).thenApply(PlainKeyWatch::new);
+    return open(watch, WatchOptions.NONE).thenApply(BatchedWatch.Plain::new);
   }
 
   @Override

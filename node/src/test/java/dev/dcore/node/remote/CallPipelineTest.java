@@ -55,7 +55,7 @@ class CallPipelineTest {
     List<AdminClient> both = List.of(first.client(), second.client());
     failover = new Failover(both, () -> both, clock);
     pipeline = new CallPipeline(failover, clock, WAITING_MAX);
-    store = new RemoteStorePort(pipeline, CALL_TIMEOUT, new Holders(), Fence.NONE);
+    store = new Remote.Port(pipeline, CALL_TIMEOUT, new Holders(), Fence.NONE);
   }
 
   @AfterEach

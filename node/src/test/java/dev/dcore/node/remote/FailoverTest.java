@@ -112,15 +112,16 @@ class FailoverTest {
   void aCancelledLongPollCausesNoFailover() {
     CompletableFuture<Boolean> withdrawn = new CompletableFuture<>();
     first.routes.put(
-        "/wait",
+        RemoteApi.EXECUTE.path(),
         request -> {
           awaitEnd(request, withdrawn);
           return Routes.json(new JsonObject());
         });
 
+    RemoteApi.Command command = new RemoteApi.Command(new byte[0]);
     assertThrows(
         NoAnswer.class,
-        () -> failover.ask(withdrawn, CALL_TIMEOUT, agent -> agent.postUntil(withdrawn, "/wait")));
+        () -> failover.caller(CALL_TIMEOUT).call(RemoteApi.EXECUTE, command, withdrawn));
     assertEquals("first", outcome(false));
   }
 

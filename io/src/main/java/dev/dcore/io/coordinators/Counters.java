@@ -20,14 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Batches this program's additions to counters in the store. Each counter has at most one command
-/// in flight. Additions that arrive in the meantime are combined into the next command. Each caller
-/// gets the value that it would have seen if the additions had been applied one by one.
+/// This program's counters. Each is stored as decimal text in one key. Concurrent updates are never
+/// lost, because each is either a single command or a compare-and-set on the key's revision.
+///
+/// Additions are batched: each counter has at most one command in flight. Additions that arrive in
+/// the meantime are combined into the next command. Each caller gets the value that it would have
+/// seen if the additions had been applied one by one.
 ///
 /// If the store has no add command, the whole batch is applied with one compare-and-set. Callers in
 /// the same program therefore never conflict with each other. Thread-safe.
-final class CounterBatcher {
-  private final KvStore store;
+final class Counters {
+  private final FencedStore store;
 
   /// Maps each counter's key to its queued calls. An entry exists only while a thread is sending
   /// that counter's batches.
@@ -46,19 +49,58 @@ final class CounterBatcher {
     }
   }
 
-  CounterBatcher(KvStore store) {
+  Counters(FencedStore store) {
     this.store = store;
   }
 
-  /// Implements [Counter#add].
-  long add(String key, long amount, Holders holders) throws KvStoreFailed, InterruptedException {
-    CompletableFuture<OptionalLong> sum =
-        holders.write(fence -> enqueue(key, new Call(amount, fence)), KvStoreFailed::new);
-    try {
-      return StoreCalls.await(sum).orElseThrow(() -> new ArithmeticException("long overflow"));
-    } catch (InterruptedException e) {
-      sum.cancel(false);
-      throw e;
+  /// The counter that is stored under one key.
+  final class Handle extends Counter {
+    private final String key;
+
+    Handle(String key) {
+      this.key = key;
+    }
+
+    @Override
+    public long get() throws KvStoreFailed, InterruptedException {
+      return number(StoreCalls.get(store, Bytes.utf8(key)).orElse(null));
+    }
+
+    @Override
+    public long add(long amount) throws KvStoreFailed, InterruptedException {
+      CompletableFuture<OptionalLong> sum =
+          store.holders().write(fence -> enqueue(key, new Call(amount, fence)), KvStoreFailed::new);
+      try {
+        return StoreCalls.await(sum).orElseThrow(() -> new ArithmeticException("long overflow"));
+      } catch (InterruptedException e) {
+        sum.cancel(false);
+        throw e;
+      }
+    }
+
+    @Override
+    public boolean compareAndSet(long expected, long value)
+        throws KvStoreFailed, InterruptedException {
+      while (true) {
+        KvItem found = StoreCalls.get(store, Bytes.utf8(key)).orElse(null);
+        if (number(found) != expected) {
+          return false;
+        }
+        if (replace(store::execute, Bytes.utf8(key), found, value)) {
+          return true;
+        }
+      }
+    }
+
+    @Override
+    public void delete() throws KvStoreFailed, InterruptedException {
+      var _ =
+          StoreCalls.await(store.execute(KvOp.Delete.of(Bytes.utf8(key))), KvAnswer.Deleted.class);
+    }
+
+    @Override
+    public String toString() {
+      return "the counter \"" + Names.unescape(key.substring(key.lastIndexOf('/') + 1)) + '"';
     }
   }
 
@@ -107,7 +149,7 @@ final class CounterBatcher {
 
   private void send(byte[] key, List<Call> batch) throws KvStoreFailed, InterruptedException {
     long total = batch.stream().mapToLong(call -> call.amount).sum();
-    OptionalLong newValue = StoreCalls.await(store.add(key, total, batch.getFirst().fence));
+    OptionalLong newValue = StoreCalls.await(store.plain().add(key, total, batch.getFirst().fence));
     long currentValue =
         newValue.isPresent() ? newValue.getAsLong() - total : compareAndSet(key, batch);
     for (Call call : batch) {
@@ -126,7 +168,8 @@ final class CounterBatcher {
   /// A missing key also reads 0, so no caller has to wait for the outcome.
   private void deleteIfZero(byte[] key) {
     List<KvCompare> isZero = List.of(KvCompare.valueIs(key, Bytes.utf8("0")));
-    var _ = store.execute(new KvMutation.Txn(isZero, List.of(KvOp.Delete.of(key)), List.of()));
+    var _ =
+        store.plain().execute(new KvMutation.Txn(isZero, List.of(KvOp.Delete.of(key)), List.of()));
   }
 
   /// Applies a batch with a compare-and-set loop, skipping any amount that would overflow the
@@ -136,13 +179,14 @@ final class CounterBatcher {
   private long compareAndSet(byte[] key, List<Call> batch)
       throws KvStoreFailed, InterruptedException {
     while (true) {
-      KvItem item = StoreCalls.get(store, key).orElse(null);
+      KvItem item = StoreCalls.get(store.plain(), key).orElse(null);
       long currentValue = number(item);
       long sum = currentValue;
       for (Call call : batch) {
         sum += sumFitsInLong(sum, call.amount) ? call.amount : 0;
       }
-      if (replace(change -> store.execute(change, batch.getFirst().fence), key, item, sum)) {
+      if (replace(
+          change -> store.plain().execute(change, batch.getFirst().fence), key, item, sum)) {
         return currentValue;
       }
     }
@@ -150,7 +194,7 @@ final class CounterBatcher {
 
   /// Sets a counter, unless its key has been written since `item` was read. Returns whether it was
   /// set.
-  static boolean replace(
+  private static boolean replace(
       Function<KvMutation, CompletableFuture<KvAnswer>> execute,
       byte[] key,
       @Nullable KvItem item,
@@ -169,7 +213,7 @@ final class CounterBatcher {
   }
 
   /// The value of a counter, or 0 if its key does not exist.
-  static long number(@Nullable KvItem item) throws KvStoreFailed {
+  private static long number(@Nullable KvItem item) throws KvStoreFailed {
     if (item == null) {
       return 0;
     }
