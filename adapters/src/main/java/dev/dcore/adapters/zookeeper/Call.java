@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Gatherers;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -86,6 +87,38 @@ final class Call {
     }
   }
 
+  /// Like [#sendWithRetries], but translates every error.
+  private <T> T send(Request<T> request) throws KvStoreFailed, InterruptedException {
+    try {
+      return sendWithRetries(request);
+    } catch (KeeperException e) {
+      throw translateError(e);
+    }
+  }
+
+  /// Like [#send], but returns null if a znode does not exist.
+  private <T> @Nullable T sendIfExists(Request<T> request)
+      throws KvStoreFailed, InterruptedException {
+    try {
+      return sendWithRetries(request);
+    } catch (KeeperException.NoNodeException _) {
+      return null;
+    } catch (KeeperException e) {
+      throw translateError(e);
+    }
+  }
+
+  /// Like [#send], for a request that writes the clock. It creates the clock if that is missing.
+  private <T> T sendInSpace(Request<T> request) throws KvStoreFailed, InterruptedException {
+    while (true) {
+      T result = sendIfExists(request);
+      if (result != null) {
+        return result;
+      }
+      makeSpace();
+    }
+  }
+
   private ZooKeeper client() throws KvStoreFailed, KeeperException, InterruptedException {
     if (connection.isClosed()) {
       throw new IllegalStateException("the store is closed");
@@ -129,17 +162,9 @@ final class Call {
   ///
   /// @return the zxid of the clock write
   long barrier() throws KvStoreFailed, InterruptedException {
-    while (true) {
-      try {
-        Stat clock = sendWithRetries(client -> client.setData(space.clock(), NO_BYTES, -1));
-        connection.observe(clock.getMzxid());
-        return clock.getMzxid();
-      } catch (KeeperException.NoNodeException _) {
-        makeSpace();
-      } catch (KeeperException e) {
-        throw translateError(e);
-      }
-    }
+    long zxid = sendInSpace(client -> client.setData(space.clock(), NO_BYTES, -1)).getMzxid();
+    connection.observe(zxid);
+    return zxid;
   }
 
   /// The highest zxid that this connection has seen. Later reads are at least as new.
@@ -163,12 +188,7 @@ final class Call {
       List<String> rest = paths.subList(nodes.size(), paths.size());
       List<String> batch = rest.subList(0, countPerRequest(rest));
       List<Op> reads = reads(space, batch);
-      try {
-        nodes.addAll(
-            decode(space, batch, sendWithRetries(client -> readInEventOrder(client, reads))));
-      } catch (KeeperException e) {
-        throw translateError(e);
-      }
+      nodes.addAll(send(client -> decode(space, batch, readInEventOrder(client, reads))));
     }
     return nodes;
   }
@@ -243,35 +263,27 @@ final class Call {
   /// session's requests in order.
   Snapshot latest(List<String> paths) throws KvStoreFailed, InterruptedException {
     List<Op> reads = reads(space, paths);
-    while (true) {
-      try {
-        return sendWithRetries(
-            client -> {
-              CompletableFuture<Stat> clock = new CompletableFuture<>();
-              client.setData(
-                  space.clock(),
-                  NO_BYTES,
-                  -1,
-                  (code, _, _, stat) -> {
-                    if (code == 0) {
-                      clock.complete(stat);
-                    } else {
-                      clock.completeExceptionally(
-                          KeeperException.create(KeeperException.Code.get(code)));
-                    }
-                  },
-                  null);
-              List<@Nullable Znode> nodes = decode(space, paths, readInEventOrder(client, reads));
-              long revision = await(clock).getMzxid();
-              connection.observe(revision);
-              return new Snapshot(revision, nodes);
-            });
-      } catch (KeeperException.NoNodeException _) {
-        makeSpace();
-      } catch (KeeperException e) {
-        throw translateError(e);
-      }
-    }
+    return sendInSpace(
+        client -> {
+          CompletableFuture<Stat> clock = new CompletableFuture<>();
+          client.setData(
+              space.clock(),
+              NO_BYTES,
+              -1,
+              (code, _, _, stat) -> {
+                if (code == 0) {
+                  clock.complete(stat);
+                } else {
+                  clock.completeExceptionally(
+                      KeeperException.create(KeeperException.Code.get(code)));
+                }
+              },
+              null);
+          List<@Nullable Znode> nodes = decode(space, paths, readInEventOrder(client, reads));
+          long revision = await(clock).getMzxid();
+          connection.observe(revision);
+          return new Snapshot(revision, nodes);
+        });
   }
 
   /// Like [#nodes(List)], but returns a map from each path to its znode.
@@ -326,38 +338,24 @@ final class Call {
 
   /// @return null if the directory does not exist
   @Nullable Listing list(String directory) throws KvStoreFailed, InterruptedException {
-    try {
-      Stat statBeforeListing = sendWithRetries(client -> client.exists(directory, false));
-      if (statBeforeListing == null) {
-        return null;
-      }
-      if (statBeforeListing.getNumChildren() > CHILDREN_MAX) {
-        throw new KvStoreFailed(
-            ErrorCode.LIMIT_EXCEEDED,
-            "%s has %d keys and directories; at most %d can be listed, so split the directory"
-                .formatted(directory, statBeforeListing.getNumChildren(), CHILDREN_MAX));
-      }
-      Stat stat = new Stat();
-      return new Listing(
-          sendWithRetries(client -> client.getChildren(directory, false, stat)), stat);
-    } catch (KeeperException.NoNodeException _) {
+    Stat statBeforeListing = sendIfExists(client -> client.exists(directory, false));
+    if (statBeforeListing == null) {
       return null;
-    } catch (KeeperException e) {
-      throw translateError(e);
     }
+    if (statBeforeListing.getNumChildren() > CHILDREN_MAX) {
+      throw new KvStoreFailed(
+          ErrorCode.LIMIT_EXCEEDED,
+          "%s has %d keys and directories; at most %d can be listed, so split the directory"
+              .formatted(directory, statBeforeListing.getNumChildren(), CHILDREN_MAX));
+    }
+    Stat stat = new Stat();
+    return sendIfExists(client -> new Listing(client.getChildren(directory, false, stat), stat));
   }
 
   /// The paths of a directory's children; empty if it does not exist.
   List<String> children(String directory) throws KvStoreFailed, InterruptedException {
-    try {
-      return sendWithRetries(client -> client.getChildren(directory, false)).stream()
-          .map(name -> directory + "/" + name)
-          .toList();
-    } catch (KeeperException.NoNodeException _) {
-      return List.of();
-    } catch (KeeperException e) {
-      throw translateError(e);
-    }
+    List<String> names = sendIfExists(client -> client.getChildren(directory, false));
+    return names == null ? List.of() : names.stream().map(name -> directory + "/" + name).toList();
   }
 
   // ---------------------------------------------------------------------------------------- writes
@@ -366,14 +364,11 @@ final class Call {
   ///
   /// @return whether the znode exists
   boolean rewrite(String path, byte[] data) throws KvStoreFailed, InterruptedException {
-    try {
-      connection.observe(sendWithRetries(client -> client.setData(path, data, -1)).getMzxid());
-      return true;
-    } catch (KeeperException.NoNodeException _) {
-      return false;
-    } catch (KeeperException e) {
-      throw translateError(e);
+    Stat written = sendIfExists(client -> client.setData(path, data, -1));
+    if (written != null) {
+      connection.observe(written.getMzxid());
     }
+    return written != null;
   }
 
   /// Sets the data of a znode, at most once.
@@ -478,17 +473,13 @@ final class Call {
   /// Creates directories, parents first. The requests are pipelined, so the server executes them in
   /// order and syncs them together.
   private void makeDirectories(List<String> paths) throws KvStoreFailed, InterruptedException {
-    try {
-      sendWithRetries(
-          client -> {
-            for (var each : paths.stream().map(path -> makeDirectory(client, path)).toList()) {
-              var _ = await(each);
-            }
-            return true;
-          });
-    } catch (KeeperException e) {
-      throw translateError(e);
-    }
+    send(
+        client -> {
+          for (var each : paths.stream().map(path -> makeDirectory(client, path)).toList()) {
+            var _ = await(each);
+          }
+          return true;
+        });
   }
 
   /// Creates one directory. An existing directory is not an error. Neither is a missing parent,
@@ -516,34 +507,34 @@ final class Call {
   /// @return how many of them existed
   int delete(List<String> keys) throws KvStoreFailed, InterruptedException {
     int deleted = 0;
-    for (int offset = 0; offset < keys.size(); ) {
-      List<String> batch = keys.subList(offset, Math.min(keys.size(), offset + DELETE_BATCH_MAX));
-      try {
-        int deletedInBatch = deleteBatch(batch);
-        deleted += Math.max(0, deletedInBatch);
-        offset += deletedInBatch < 0 ? 0 : batch.size();
-      } catch (KvStoreFailed e) {
-        throw deleted == 0 ? e : partlyExecuted(e);
+    try {
+      for (List<String> batch : batches(keys, DELETE_BATCH_MAX)) {
+        deleted += deleteBatch(batch);
       }
+    } catch (KvStoreFailed e) {
+      throw deleted == 0 ? e : partlyExecuted(e);
     }
     return deleted;
   }
 
-  /// Deletes the keys atomically.
-  ///
-  /// @return how many of them existed, or -1 if a conflict prevented the deletion
+  /// Deletes the keys atomically, and returns how many of them existed.
   private int deleteBatch(List<String> keys) throws KvStoreFailed, InterruptedException {
-    List<@Nullable Znode> nodes = nodes(keys);
-    List<Op> ops = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      if (nodes.get(i) != null) {
-        ops.add(Op.delete(keys.get(i), -1));
+    while (true) {
+      List<@Nullable Znode> nodes = nodes(keys);
+      List<Op> ops = new ArrayList<>();
+      for (int i = 0; i < keys.size(); i++) {
+        if (nodes.get(i) != null) {
+          ops.add(Op.delete(keys.get(i), -1));
+        }
+      }
+      if (ops.isEmpty() || tryCommit(ops)) {
+        return ops.size();
       }
     }
-    if (ops.isEmpty()) {
-      return 0;
-    }
-    return tryCommit(ops) ? ops.size() : -1;
+  }
+
+  static List<List<String>> batches(List<String> paths, int sizeMax) {
+    return paths.stream().gather(Gatherers.windowFixed(sizeMax)).toList();
   }
 
   /// Marks a failure as indeterminate, because part of the command was executed.
@@ -557,15 +548,11 @@ final class Call {
   void watch(String path) throws KvStoreFailed, InterruptedException {
     AddWatchMode mode =
         Space.isKey(path) ? AddWatchMode.PERSISTENT : AddWatchMode.PERSISTENT_RECURSIVE;
-    try {
-      sendWithRetries(
-          client -> {
-            client.addWatch(path, mode);
-            return true;
-          });
-    } catch (KeeperException e) {
-      throw translateError(e);
-    }
+    send(
+        client -> {
+          client.addWatch(path, mode);
+          return true;
+        });
   }
 
   void endWatch(String path) throws KvStoreFailed, InterruptedException {

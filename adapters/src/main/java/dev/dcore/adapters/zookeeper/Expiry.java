@@ -193,8 +193,8 @@ final class Expiry implements AutoCloseable {
   }
 
   private void read(List<String> paths) throws KvStoreFailed, InterruptedException {
-    for (int at = 0; at < paths.size(); at += BATCH) {
-      List<String> batch = new ArrayList<>(paths.subList(at, Math.min(paths.size(), at + BATCH)));
+    for (List<String> leasePaths : Call.batches(paths, BATCH)) {
+      List<String> batch = new ArrayList<>(leasePaths);
       batch.add(space.clock());
       List<@Nullable Znode> nodes = calls.get().nodes(batch);
       for (int i = 0; i < batch.size() - 1; i++) {

@@ -245,10 +245,8 @@ final class KeyWatches {
 
     private List<KvItem> read(Map<String, Boolean> deletions, Call call)
         throws KvStoreFailed, InterruptedException {
-      List<String> nodes = List.copyOf(deletions.keySet());
       List<KvItem> items = new ArrayList<>();
-      for (int at = 0; at < nodes.size(); at += READ_BATCH_MAX) {
-        List<String> keys = nodes.subList(at, Math.min(nodes.size(), at + READ_BATCH_MAX));
+      for (List<String> keys : Call.batches(List.copyOf(deletions.keySet()), READ_BATCH_MAX)) {
         Set<String> keysAndAncestors = new LinkedHashSet<>(keys);
         keys.forEach(key -> keysAndAncestors.addAll(space.ancestors(key)));
         Map<String, @Nullable Znode> nodesByPath = call.nodes(keysAndAncestors);

@@ -148,7 +148,7 @@ final class LeasedKeys {
   /// @return the number of keys that belong to the lease
   private int prune(long lease, Supplier<Call> batches) throws KvStoreFailed, InterruptedException {
     int keys = 0;
-    for (List<String> batch : splitIntoBatches(members(lease, batches.get()))) {
+    for (List<String> batch : Call.batches(members(lease, batches.get()), BATCH_SIZE)) {
       Call call = batches.get();
       List<String> stale = stale(lease, batch, call);
       remove(lease, stale, call);
@@ -197,7 +197,7 @@ final class LeasedKeys {
   /// The keys that belong to a lease, excluding stale members.
   List<byte[]> list(long lease, Call call) throws KvStoreFailed, InterruptedException {
     List<byte[]> keys = new ArrayList<>();
-    for (List<String> batch : splitIntoBatches(members(lease, call))) {
+    for (List<String> batch : Call.batches(members(lease, call), BATCH_SIZE)) {
       keys.addAll(attached(lease, batch, call));
     }
     return keys;
@@ -206,14 +206,6 @@ final class LeasedKeys {
   /// The members of a lease, stale ones included.
   List<String> members(long lease, Call call) throws KvStoreFailed, InterruptedException {
     return call.children(space.members(lease));
-  }
-
-  private static List<List<String>> splitIntoBatches(List<String> members) {
-    List<List<String>> batches = new ArrayList<>();
-    for (int at = 0; at < members.size(); at += BATCH_SIZE) {
-      batches.add(members.subList(at, Math.min(members.size(), at + BATCH_SIZE)));
-    }
-    return batches;
   }
 
   /// The operations that delete a batch of members. They fail if any znode involved has changed

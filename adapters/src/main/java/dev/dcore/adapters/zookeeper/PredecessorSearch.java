@@ -133,8 +133,7 @@ final class PredecessorSearch {
       czxids.put(path, NO_CZXID);
     }
     unread.removeIf(path -> !Space.isKey(path));
-    for (int at = 0; at < unread.size(); at += BATCH) {
-      List<String> paths = unread.subList(at, Math.min(unread.size(), at + BATCH));
+    for (List<String> paths : Call.batches(unread, BATCH)) {
       List<@Nullable Znode> nodes = call.nodes(paths);
       for (int i = 0; i < paths.size(); i++) {
         Znode node = nodes.get(i);

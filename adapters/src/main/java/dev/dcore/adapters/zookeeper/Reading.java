@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// changed since. Otherwise it fails with [ErrorCode#COMPACTED]. To detect changes, we check each
 /// key's `mzxid` (its last modification) and each directory's `pzxid` (the last creation or
 /// deletion of a child). The same check tells whether a scan saw an atomic snapshot.
-final class Reading {
+record Reading(Call call, Space space) {
   /// Maximum number of keys that one scan returns, as in the other stores.
   static final int KEYS_MAX = 1_000;
 
@@ -41,14 +41,6 @@ final class Reading {
 
   private static final int BATCH_FIRST = 16;
   private static final int ITEM_OVERHEAD_BYTES = 32;
-
-  private final Call call;
-  private final Space space;
-
-  Reading(Call call, Space space) {
-    this.call = call;
-    this.space = space;
-  }
 
   KvAnswer.Found get(KvQuery.Get get, boolean linearizable)
       throws KvStoreFailed, InterruptedException {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// absent, and a recreated znode starts at version 0 again. Each key is therefore hashed to one of
 /// a fixed set of *guard* znodes ([Space]). Creating a key increments its guard's version, and a
 /// transaction also checks the guards of the keys that it depends on.
-final class Transaction {
+record Transaction(KvMutation.Txn txn, Call call, Space space, Leases leases) {
   /// Maximum number of keys that one range deletion removes. If the paths are long, no more fit
   /// into one request.
   private static final int DELETED_MAX = 1_000;
@@ -45,25 +45,6 @@ final class Transaction {
 
   /// Estimated size of an operation, excluding its path and value. Most of it is the ACL.
   private static final int STEP_BYTES = 120;
-
-  private final KvMutation.Txn txn;
-  private final Call call;
-  private final Space space;
-  private final Leases leases;
-  private final Reading reading;
-
-  Transaction(KvMutation.Txn txn, Call call, Space space, Leases leases, Reading reading) {
-    this.txn = txn;
-    this.call = call;
-    this.space = space;
-    this.leases = leases;
-    this.reading = reading;
-  }
-
-  /// A transaction of one step.
-  Transaction(KvOp step, Call call, Space space, Leases leases, Reading reading) {
-    this(new KvMutation.Txn(List.of(), List.of(step), List.of()), call, space, leases, reading);
-  }
 
   KvAnswer execute() throws KvStoreFailed, InterruptedException {
     boolean thenWrites = writes(txn.then());
@@ -190,7 +171,8 @@ final class Transaction {
     for (KvOp step : branch) {
       if (step instanceof KvOp.Scan(KeyRange range, int limit, boolean descending)) {
         scanned = true;
-        answers.add(reading.scan(new KvQuery.Scan(range, limit, descending, 0), true));
+        answers.add(
+            new Reading(call, space).scan(new KvQuery.Scan(range, limit, descending, 0), true));
       } else if (step instanceof KvOp.Get(byte[] key)) {
         KvItem item = item(key, snapshot);
         answers.add(new KvAnswer.Found(revision, item == null ? List.of() : List.of(item), false));
@@ -393,7 +375,7 @@ final class Transaction {
         for (int i = 0; i < Space.GUARDS; i++) {
           guards.add(space.guard(i));
         }
-        paths.addAll(reading.nodes(range, DELETED_MAX + 1));
+        paths.addAll(new Reading(call, space).nodes(range, DELETED_MAX + 1));
         if (paths.size() > DELETED_MAX) {
           return new KvAnswer.Failed(call.seen(), KvFailure.TOO_MANY_KEYS, DELETED_MAX);
         }

@@ -15,24 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// Executes one write command on ZooKeeper. A put or deletion of a single existing key takes one
 /// request; most other writes go through a [Transaction] or [Leases]. If a command fails after part
 /// of it was executed, its outcome is reported as unknown.
-final class Writing {
-  private final Call call;
-  private final Space space;
-  private final Leases leases;
-  private final Reading reading;
-
-  Writing(Call call, Space space, Leases leases) {
-    this.call = call;
-    this.space = space;
-    this.leases = leases;
-    this.reading = new Reading(call, space);
-  }
+record Writing(Call call, Space space, Leases leases) {
 
   KvAnswer execute(KvMutation command) throws KvStoreFailed, InterruptedException {
     return switch (command) {
       case KvOp.Put put -> put(put);
       case KvOp.Delete delete -> delete(delete);
-      case KvMutation.Txn txn -> new Transaction(txn, call, space, leases, reading).execute();
+      case KvMutation.Txn txn -> new Transaction(txn, call, space, leases).execute();
       case KvMutation.PutForTime put -> put(put);
       case KvMutation.GrantLease(long lease, long ttl) -> {
         if (lease != 0) {
@@ -109,7 +98,7 @@ final class Writing {
     while (true) {
       int wanted = part.keysMax() - deleted;
       try {
-        List<String> keys = reading.nodes(part.range(), wanted);
+        List<String> keys = new Reading(call, space).nodes(part.range(), wanted);
         deleted += call.delete(keys);
         // If other clients deleted some of these keys first, continue with the next ones.
         if (keys.size() < wanted || deleted == part.keysMax()) {
@@ -122,7 +111,7 @@ final class Writing {
   }
 
   private KvAnswer inTransaction(KvOp step) throws KvStoreFailed, InterruptedException {
-    KvAnswer answer = new Transaction(step, call, space, leases, reading).execute();
+    KvAnswer answer = execute(new KvMutation.Txn(List.of(), List.of(step), List.of()));
     return answer instanceof KvAnswer.Decided decided ? decided.answers().getFirst() : answer;
   }
 }

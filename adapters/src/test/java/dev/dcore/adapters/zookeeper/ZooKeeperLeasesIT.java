@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Tests leases, which are stored as znodes: races, cleanup, and coexistence with writes from
-/// release 0.2.
+/// Tests leases, which are stored as znodes: races, cleanup, and coexistence with writes of a key
+/// alone.
 @Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
@@ -204,7 +204,7 @@ class ZooKeeperLeasesIT {
   }
 
   @Test
-  void theEarlierReleaseReadsALeasedKeyAndTakesItOffItsLease() throws Exception {
+  void aPlainClientReadsALeasedKeyAndTakesItOffItsLease() throws Exception {
     long lease = grant(LONG);
     execute(new KvOp.Put(KEY, utf8("value"), lease));
     raw.sync(space.keys());
