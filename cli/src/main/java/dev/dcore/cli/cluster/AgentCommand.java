@@ -9,10 +9,12 @@ import dev.dcore.cli.command.Word;
 import dev.dcore.cli.logging.LogLevel;
 import dev.dcore.cli.logging.Logging;
 import dev.dcore.io.dns.DnsPort;
+import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.Credentials;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -22,16 +24,18 @@ import dev.dcore.node.agent.Agent;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.audit.AuditFeature;
 import dev.dcore.node.messaging.ProtocolQuestions;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.properties.NodeOption;
+import dev.dcore.node.properties.NodeOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /// `dcore agent`: runs one member until it leaves the cluster.
@@ -53,12 +58,8 @@ import picocli.CommandLine.Option;
           + "gracefully."
     })
 public final class AgentCommand implements Callable<Integer> {
-  static final String SHARED_KEYS =
-      "With --coordinator gossip, replicates keys to all agents, with eventual consistency. "
-          + "--shared-keys=false gives each agent a standalone store instead (default: true, "
-          + "unless the data directory has such a store).";
-
-  static final List<String> STATES = List.of("memory", "rocksdb");
+  private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
+  private static final List<String> COORDINATORS = List.of("etcd", "zookeeper", "gossip");
 
   /// If a shutdown signal arrives during startup, its handler waits this long for the agent to
   /// finish starting.
@@ -68,12 +69,17 @@ public final class AgentCommand implements Callable<Integer> {
   /// agent joins before the first check.
   private static final Duration JOIN_CHECK_PERIOD = Duration.ofSeconds(2);
 
+  private final NodeFlags flags = NodeFlags.all();
+
+  @SuppressWarnings("UnusedVariable") // picocli reads it.
+  @Mixin
+  private CommandSpec nodeFlags = flags.mixin();
+
   @Mixin private Output output = new Output();
   @Mixin private DetectionOptions detection = new DetectionOptions();
   @Mixin private ServerOptions servers = new ServerOptions();
   @Mixin private TelemetryOptions telemetry = new TelemetryOptions();
   @Mixin private AgentEtcd etcd = new AgentEtcd();
-  @Mixin private AgentCertificate certificate = new AgentCertificate();
 
   @Option(
       names = "--expect-nodes",
@@ -89,98 +95,9 @@ public final class AgentCommand implements Callable<Integer> {
   private @Nullable Integer applicationNodes;
 
   @Option(
-      names = "--name",
-      paramLabel = "NAME",
-      description =
-          "The agent's name, unique in the cluster (default: the name in its certificate, or "
-              + "else the host name).")
-  private @Nullable String name;
-
-  @Option(
-      names = "--bind",
-      paramLabel = "HOST:PORT",
-      defaultValue = "127.0.0.1:0",
-      description = {
-        "Address to listen on for cluster traffic (default: ${DEFAULT-VALUE}).",
-        "Port 0 picks a free port and reuses it after a restart."
-      })
-  private String bind = "";
-
-  @Option(
-      names = "--transport",
-      paramLabel = "KIND",
-      defaultValue = "tcp",
-      description =
-          "Transport between members: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
-              + "All members must use the same one. tcp also uses UDP; websocket works through "
-              + "HTTP proxies.")
-  private AgentTransport transport = AgentTransport.TCP;
-
-  @Option(
-      names = "--advertise",
-      paramLabel = "HOST:PORT",
-      description =
-          "Address that other members connect to (default: --bind). If --bind is "
-              + "0.0.0.0, the default is this machine's address in --join.")
-  private @Nullable String advertise;
-
-  @Option(
-      names = "--join",
-      paramLabel = "HOST:PORT,…",
-      hideParamSyntax = true,
-      arity = "1..*",
-      split = ",",
-      converter = Word.class,
-      description = {
-        "Seed members to join through; only one needs to respond. A host name expands to "
-            + "all its addresses.",
-        "Without seeds, the agent rejoins the members recorded in its data directory, or "
-            + "starts a new cluster."
-      })
-  private List<String> join = List.of();
-
-  @Option(
-      names = "--join-file",
-      paramLabel = "FILE",
-      description =
-          "File of seed members, one HOST:PORT per line. The agent rereads it while running.")
-  private List<Path> joinFiles = List.of();
-
-  @Option(
-      names = "--join-dns",
-      paramLabel = "NAME[:PORT]",
-      description =
-          "Host name that resolves to seed members. The agent resolves it again while "
-              + "running (default port: the --bind port).")
-  private List<String> joinNames = List.of();
-
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      required = true,
-      description = "The agent's data directory. Each agent needs its own.")
-  private Path directory = Path.of(".");
-
-  @Option(
-      names = "--cluster",
-      paramLabel = "LABEL",
-      defaultValue = "dcore",
-      description =
-          "Cluster label (default: ${DEFAULT-VALUE}). Agents with different labels never "
-              + "join each other.")
-  private String cluster = "";
-
-  @Option(
-      names = "--tag",
-      paramLabel = "KEY=VALUE",
-      converter = {Word.class, Word.OrNone.class},
-      description = "Sets a tag that all members can see; repeatable.")
-  private Map<String, String> tags = new LinkedHashMap<>();
-
-  @Option(
       names = "--admin",
       paramLabel = "HOST:PORT",
-      defaultValue = "127.0.0.1:0",
+      defaultValue = ANY_LOOPBACK_PORT,
       description = "Address for the admin API to listen on (default: ${DEFAULT-VALUE}).")
   private String admin = "";
 
@@ -196,77 +113,6 @@ public final class AgentCommand implements Callable<Integer> {
   private @Nullable String dns;
 
   @Option(
-      names = "--voters",
-      paramLabel = "NAME,…",
-      hideParamSyntax = true,
-      split = ",",
-      converter = Word.class,
-      description =
-          "Names or IDs of the replicated store's initial voters. The store begins once they have "
-              + "all met. Other agents are learners. To change the voters later, use `dcore voters`.")
-  private List<String> voters = List.of();
-
-  @Option(
-      names = "--expect",
-      paramLabel = "N",
-      description =
-          "Like --voters, but chooses N voters once N agents with this option have met: lasting "
-              + "ones first, then the seeds, then by name. Agents that join later are learners.")
-  private @Nullable Integer expected;
-
-  @Option(
-      names = "--lasting",
-      description =
-          "Marks an agent whose data directory outlasts any stop. --expect prefers it as a voter.")
-  private boolean lasting;
-
-  @Option(
-      names = "--temporary",
-      paramLabel = "TIME",
-      arity = "0..1",
-      description =
-          "Marks an agent that will be replaced, not restarted. It never votes, and is written "
-              + "off this long after it has died or left (default: 1h).")
-  private @Nullable String temporary;
-
-  @Option(
-      names = "--no-replica",
-      description =
-          "Uses the replicated store through other agents, without holding a copy. The agent never votes.")
-  private boolean noReplica;
-
-  @Option(
-      names = "--election-timeout",
-      paramLabel = "TIME",
-      converter = ElectionTimeoutConverter.class,
-      description =
-          "How long the store tolerates a silent or stalled leader before it elects another, "
-              + "from 250ms to 10s (default: 500ms). Raise it for slow disks or distant voters.")
-  private @Nullable Duration electionTimeout;
-
-  @Option(
-      names = "--crdt-replicas",
-      paramLabel = "N",
-      description =
-          "Minimum number of replicas to assume when computing `dcore crdt` quorums, "
-              + "even if fewer agents have joined (default: the number of voters in --expect "
-              + "or --voters, or else 1).")
-  private @Nullable Integer crdtReplicas;
-
-  @Option(
-      names = "--coordinator",
-      paramLabel = "KIND",
-      converter = Word.Kind.class,
-      description =
-          "etcd or zookeeper: stores shared keys and values on the --endpoints servers. To "
-              + "share queues and durable topics as well, add --expect. gossip: needs no "
-              + "majority. All agents must use the same coordinator.")
-  private @Nullable String coordinator;
-
-  @Option(names = "--shared-keys", description = SHARED_KEYS)
-  private @Nullable Boolean sharedKeys;
-
-  @Option(
       names = "--memory",
       paramLabel = "SIZE",
       converter = MemorySize.Converter.class,
@@ -274,50 +120,6 @@ public final class AgentCommand implements Callable<Integer> {
           "Memory budget of the process, such as 4g or 512m (default: 1g). The store can "
               + "hold a third of it. If agents have different budgets, the smallest applies.")
   private @Nullable MemorySize memory;
-
-  @Option(
-      names = "--state",
-      paramLabel = "KIND",
-      converter = Word.Kind.class,
-      description =
-          "Storage engine of the store: memory, or rocksdb for data larger than memory "
-              + "(default: the previous setting, initially memory).")
-  private @Nullable String state;
-
-  @Option(
-      names = "--history",
-      paramLabel = "TIME",
-      description =
-          "How long the store retains changes, for watches that resume and for reads at a "
-              + "revision (default: 5m). The leader's setting applies.")
-  private @Nullable Duration history;
-
-  @Option(
-      names = "--history-size",
-      paramLabel = "SIZE",
-      converter = MemorySize.BytesConverter.class,
-      description =
-          "Size above which the oldest changes are discarded early, such as 512m (default: a "
-              + "quarter of the store's capacity).")
-  private @Nullable Long historyBytes;
-
-  @Option(
-      names = "--protection",
-      paramLabel = "LEVEL",
-      defaultValue = "complete",
-      description = {
-        "How strictly an agent with a certificate enforces encryption: "
-            + "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
-        "Use the lower levels to enable encryption in a running cluster."
-      })
-  private Protection protection = Protection.COMPLETE;
-
-  @Option(
-      names = "--insecure",
-      description =
-          "Runs without a certificate. Anyone who can reach the agent's ports can read and "
-              + "forge its traffic.")
-  private boolean insecure;
 
   @Option(
       names = "--app",
@@ -328,21 +130,6 @@ public final class AgentCommand implements Callable<Integer> {
         "The agent runs a copy, so a rebuild takes effect only when the agent restarts."
       })
   private List<Path> applications = List.of();
-
-  @Option(
-      names = "--stop-timeout",
-      paramLabel = "TIME",
-      description =
-          "Time allowed at shutdown for running handlers to finish, and again for "
-              + "handing work over to other members (default: 15s).")
-  private @Nullable Duration stopTimeout;
-
-  @Option(
-      names = "--chaos",
-      description =
-          "Allows `dcore chaos` to inject network, disk and process faults into this agent "
-              + "(default: off).")
-  private boolean chaos;
 
   @Option(
       names = "--audit-drop-client-writes",
@@ -393,24 +180,26 @@ public final class AgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
+    NodeOptions options = flags.read();
+    Path directory = Objects.requireNonNull(options.path(NodeOption.DATA_DIRECTORY));
     Logging.toFile(directory, logLevel.level(), quiet, logFormat);
     telemetry.check();
-    if (name == null) {
-      name = MachineDefaults.name(directory);
+    if (!options.has(NodeOption.NAME)) {
+      options.set(NodeOption.NAME, MachineDefaults.name(directory));
     }
     SystemdNotices systemd = new SystemdNotices(System.getenv(), directory);
-    checkHeap();
+    checkHeap(options, directory);
     CompletableFuture<Agent> started = new CompletableFuture<>();
     // Install the signal handler before starting the node, because a signal may arrive just after
     // the node has sent its first message.
     try (Interrupts _ = Interrupts.to(() -> shutDown(started));
         FatalErrors _ = FatalErrors.handle();
         DnsPort dnsServer = dnsPort();
-        AgentEtcd etcdServer = etcd.listen(coordinator)) {
-      Agent agent = start();
+        AgentEtcd etcdServer = etcd.listen(options.text(NodeOption.COORDINATOR))) {
+      Agent agent = start(options, directory);
       FatalErrors.guard(agent.node());
       try {
-        serve(agent, etcdServer, dnsServer);
+        serve(agent, directory, etcdServer, dnsServer);
         started.complete(agent);
         announce(agent.facts());
         systemd.start(agent.node());
@@ -425,7 +214,7 @@ public final class AgentCommand implements Callable<Integer> {
       reportUntilJoined(agent.node());
       agent.awaitDown();
     } catch (NodeFailed e) {
-      throw new CommandFailed(name + " stopped: " + e.getMessage(), e);
+      throw new CommandFailed(options.text(NodeOption.NAME) + " stopped: " + e.getMessage(), e);
     } finally {
       started.cancel(false);
       closeLogAndTelemetry();
@@ -435,10 +224,11 @@ public final class AgentCommand implements Callable<Integer> {
 
   /// Warns if the heap size does not match `--memory`. This can happen if the user bypassed the
   /// launcher or overrode its JVM flags.
-  private void checkHeap() {
+  private void checkHeap(NodeOptions options, Path directory) {
     MemorySize budget = memory;
     if (budget != null) {
-      AgentMemory.of(budget.bytes(), state(), directory).warning().ifPresent(this::warn);
+      String engine = Objects.requireNonNullElse(options.text(NodeOption.STORAGE_ENGINE), "");
+      AgentMemory.of(budget.bytes(), engine, directory).warning().ifPresent(this::warn);
     }
   }
 
@@ -449,7 +239,7 @@ public final class AgentCommand implements Callable<Integer> {
     }
   }
 
-  private void serve(Agent agent, AgentEtcd etcdServer, @Nullable DnsPort dnsServer)
+  private void serve(Agent agent, Path directory, AgentEtcd etcdServer, @Nullable DnsPort dnsServer)
       throws CommandFailed {
     if (publishLoad) {
       var _ = agent.node().aggregates().publish("load", AgentCommand::load);
@@ -481,38 +271,41 @@ public final class AgentCommand implements Callable<Integer> {
     }
   }
 
-  private Agent start() throws CommandFailed, InterruptedException {
+  private Agent start(NodeOptions options, Path directory)
+      throws CommandFailed, InterruptedException {
     try {
-      checkOptions();
-      NodeBuilder builder =
-          Node.builder()
-              .name(Objects.requireNonNull(name))
-              .cluster(cluster)
-              .transport(transport.kind())
-              .storageEngine(state())
-              .bind(bind)
-              .seeds(join.toArray(new String[0]))
-              .tags(tags)
-              .insecure(insecure)
-              .chaos(chaos)
-              .protection(protection);
-      certificate.configure(builder, directory);
+      NodeBuilder builder = Node.builder();
+      checkCoordinator(options);
+      options.applyTo(builder);
+      InetSocketAddress bind =
+          NodeBuilder.listenAddress(
+              Objects.requireNonNullElse(options.text(NodeOption.BIND), ANY_LOOPBACK_PORT));
+      if (!bind.isUnresolved()
+          && bind.getAddress().isAnyLocalAddress()
+          && !options.has(NodeOption.ADVERTISE)) {
+        builder.advertise(ownSeed(options, bind.getPort()));
+      }
+      setCoordinator(options, builder);
+      boolean certified = prepareCertificate(options, directory, builder);
       if (detection.anyGiven()) {
         int members = DetectionOptions.plannedSize(Objects.requireNonNullElse(expectedNodes, 100));
         builder.swim(detection.plan(members).timing().config(members));
       }
-      configureStore(builder);
-      if (stopTimeout != null) {
-        builder.stopTimeout(stopTimeout);
-      }
-      etcd.prepare(builder, !insecure && encrypts());
-      joinFiles.forEach(builder::seedFile);
-      joinNames.forEach(builder::seedName);
-      String advertised = advertise;
-      if (advertised != null) {
-        builder.advertise(advertised);
-      }
-      return startWithApplications(builder, directory);
+      // On another address than loopback, the node gets a certificate or refuses to start.
+      boolean encrypts = certified || bind.isUnresolved() || !bind.getAddress().isLoopbackAddress();
+      boolean insecure = options.isOn(NodeOption.INSECURE);
+      etcd.prepare(builder, !insecure && encrypts);
+      ApplicationFiles.Contents contents =
+          ApplicationFiles.load(applications, directory, applicationNodes(options));
+      contents.applications().forEach(builder::application);
+      contents.services().forEach(builder::service);
+      Agent agent = Agent.start(builder, directory, adminSocket(insecure || encrypts));
+      ProtocolQuestions.serve(agent.node(), contents.questions());
+      return agent;
+    } catch (Misconfigured e) {
+      // The cause of an invalid value says enough, because the user has just typed the flag.
+      throw CommandFailed.usage(
+          String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (NodeFailed e) {
@@ -520,18 +313,14 @@ public final class AgentCommand implements Callable<Integer> {
     }
   }
 
-  private Agent startWithApplications(NodeBuilder builder, Path directory)
-      throws CommandFailed, NodeFailed, InterruptedException {
-    int voterCount = Objects.requireNonNullElse(expected, Math.max(1, voters.size()));
-    int nodes = Objects.requireNonNullElse(expectedNodes, voterCount);
-    ApplicationFiles.Contents contents =
-        ApplicationFiles.load(
-            applications, directory, Objects.requireNonNullElse(applicationNodes, nodes));
-    contents.applications().forEach(builder::application);
-    contents.services().forEach(builder::service);
-    Agent agent = Agent.start(builder, directory, adminSocket());
-    ProtocolQuestions.serve(agent.node(), contents.questions());
-    return agent;
+  /// Returns the cluster size that a protocol in `--app` assumes.
+  private int applicationNodes(NodeOptions options) {
+    int voters =
+        Objects.requireNonNullElse(
+            options.get(NodeOption.EXPECT, Integer.class),
+            Math.max(1, options.list(NodeOption.VOTERS).size()));
+    return Objects.requireNonNullElse(
+        applicationNodes, Objects.requireNonNullElse(expectedNodes, voters));
   }
 
   /// Returns the load average, or NaN if the system has none. NaN is not published.
@@ -540,98 +329,72 @@ public final class AgentCommand implements Callable<Integer> {
     return load < 0 ? Double.NaN : load;
   }
 
-  private void configureStore(NodeBuilder builder) throws CommandFailed {
-    if (!voters.isEmpty()) {
-      builder.voters(voters.toArray(new String[0]));
+  /// Applies the rules that hold only for an agent. A program may also use the `memory`
+  /// coordinator, or gossip together with a replicated store.
+  private void checkCoordinator(NodeOptions options) throws CommandFailed {
+    String coordinator = options.text(NodeOption.COORDINATOR);
+    if (coordinator != null && !COORDINATORS.contains(coordinator)) {
+      throw CommandFailed.unknown("coordinator", coordinator, COORDINATORS);
     }
-    Integer voterCount = expected;
-    if (voterCount != null) {
-      builder.expect(voterCount);
+    boolean hasServers = !servers.arguments(options.list(NodeOption.ENDPOINTS)).isEmpty();
+    if ("gossip".equals(coordinator)
+        && (hasServers || options.has(NodeOption.EXPECT) || options.has(NodeOption.VOTERS))) {
+      throw CommandFailed.usage("--coordinator gossip takes no --endpoints, --expect or --voters");
     }
-    if (lasting) {
-      builder.lasting();
-    }
-    if (noReplica) {
-      builder.withoutReplica();
-    }
-    if (temporary != null) {
-      try {
-        StartProperties.temporary(temporary).ifPresent(builder::temporary);
-      } catch (IllegalArgumentException e) {
-        throw CommandFailed.usage("--temporary: " + e.getMessage());
-      }
-    }
-    if (electionTimeout != null) {
-      builder.electionTimeout(electionTimeout);
-    }
-    if (crdtReplicas != null) {
-      builder.crdtReplicas(crdtReplicas);
-    }
-    if (sharedKeys != null) {
-      builder.sharedKeys(sharedKeys);
-    }
-    String kind = coordinator;
+  }
+
+  private void setCoordinator(NodeOptions options, NodeBuilder builder) throws CommandFailed {
+    String kind = options.text(NodeOption.COORDINATOR);
     if ("gossip".equals(kind)) {
       builder.coordinator(Coordinators.gossip());
     } else if (kind != null) {
-      builder.coordinator(Coordinators.servers(kind, servers.servers(cluster)));
-    }
-    if (history != null) {
-      builder.history(history);
-    }
-    if (historyBytes != null) {
-      builder.historyBytes(historyBytes);
+      String cluster = Objects.requireNonNullElse(options.text(NodeOption.CLUSTER), "dcore");
+      builder.coordinator(
+          Coordinators.servers(kind, servers.servers(options.list(NodeOption.ENDPOINTS), cluster)));
     }
   }
 
-  /// Repeats checks of [NodeBuilder#start], so that errors can name the command-line options.
-  private void checkOptions() throws CommandFailed {
-    if (!state().isEmpty() && !STATES.contains(state())) {
-      throw CommandFailed.unknown("storage engine", state(), STATES);
+  /// Returns the address to advertise for an agent that listens on all addresses.
+  private static String ownSeed(NodeOptions options, int port) throws CommandFailed {
+    Optional<String> seed = MachineDefaults.advertise(options.list(NodeOption.SEEDS), port);
+    if (seed.isEmpty()) {
+      throw new CommandFailed(
+          "--bind "
+              + options.text(NodeOption.BIND)
+              + " means every address of this machine: add --advertise with the one that other "
+              + "members should use, or list it in --join");
     }
-    boolean hasServerOptions = !servers.arguments().isEmpty();
-    List<String> known = List.of("etcd", "zookeeper", "gossip");
-    if (coordinator != null && !known.contains(coordinator)) {
-      throw CommandFailed.unknown("coordinator", coordinator, known);
+    return seed.get();
+  }
+
+  /// Passes the join token to the builder, and returns whether the agent has a certificate or the
+  /// means to get one.
+  private static boolean prepareCertificate(
+      NodeOptions options, Path directory, NodeBuilder builder) throws CommandFailed {
+    Path credentials = directory.resolve(Credentials.DIRECTORY);
+    boolean needsNoToken =
+        options.has(NodeOption.AUTHORITY_DIRECTORY)
+            || Credentials.areIn(credentials)
+            || Authority.isIn(credentials);
+    Path token = options.path(NodeOption.JOIN_TOKEN_FILE);
+    // Tolerate a missing token file if the agent already has a certificate or can issue its own.
+    if (token == null || (needsNoToken && Files.notExists(token))) {
+      return needsNoToken;
     }
-    boolean gossips = "gossip".equals(coordinator);
-    if (Boolean.TRUE.equals(sharedKeys) && !gossips) {
-      throw CommandFailed.usage("--shared-keys requires --coordinator gossip");
-    }
-    if (gossips && (hasServerOptions || expected != null || !voters.isEmpty())) {
-      throw CommandFailed.usage("--coordinator gossip takes no --endpoints, --expect or --voters");
-    }
-    if (gossips && noReplica) {
-      throw CommandFailed.usage(
-          "--no-replica needs a replicated store, which --coordinator gossip lacks");
-    }
-    if (!gossips && hasServerOptions != (coordinator != null)) {
-      throw CommandFailed.usage("--coordinator and --endpoints must be used together");
-    }
-    certificate.check(insecure);
-    InetSocketAddress socket = NodeBuilder.listenAddress(bind);
-    if (socket.isUnresolved()) {
-      return;
-    }
-    if (socket.getAddress().isAnyLocalAddress() && advertise == null) {
-      advertise =
-          MachineDefaults.advertise(join, socket.getPort())
-              .orElseThrow(
-                  () ->
-                      new CommandFailed(
-                          "--bind "
-                              + bind
-                              + " means every address of this machine: add --advertise with the one that other "
-                              + "members should use, or list it in --join"));
+    try {
+      builder.joinToken(TypedText.decode(Files.readAllBytes(token)));
+      return true;
+    } catch (IOException e) {
+      throw new CommandFailed("the token file " + token + " cannot be read", e);
     }
   }
 
-  private InetSocketAddress adminSocket() throws CommandFailed {
+  private InetSocketAddress adminSocket(boolean anyAddress) throws CommandFailed {
     InetSocketAddress socket = NodeBuilder.listenAddress(admin);
     if (socket.isUnresolved()) {
       throw CommandFailed.usage("the host of --admin " + admin + " cannot be resolved");
     }
-    if (!socket.getAddress().isLoopbackAddress() && !insecure && !encrypts()) {
+    if (!socket.getAddress().isLoopbackAddress() && !anyAddress) {
       throw new CommandFailed(
           "--admin "
               + admin
@@ -639,14 +402,6 @@ public final class AgentCommand implements Callable<Integer> {
               + "cross the network unencrypted: use 127.0.0.1, or accept this with --insecure");
     }
     return socket;
-  }
-
-  /// Returns whether the agent has a certificate or will get one. The result is meaningful only
-  /// without `--insecure`.
-  private boolean encrypts() {
-    InetSocketAddress socket = NodeBuilder.listenAddress(bind);
-    boolean loopback = !socket.isUnresolved() && socket.getAddress().isLoopbackAddress();
-    return !loopback || certificate.isAvailable(directory);
   }
 
   private void announce(AgentFacts facts) {
@@ -661,12 +416,6 @@ public final class AgentCommand implements Callable<Integer> {
     System.out.flush();
   }
 
-  /// Returns the value for [NodeBuilder#storageEngine]. An empty string selects the engine that the
-  /// data directory already uses.
-  private String state() {
-    return state == null ? "" : state;
-  }
-
   /// Waits until the agent has joined the cluster, and meanwhile prints what is preventing it. The
   /// agent retries the join on its own.
   private void reportUntilJoined(Node node) throws InterruptedException {
@@ -675,13 +424,15 @@ public final class AgentCommand implements Callable<Integer> {
       try {
         node.awaitUp(JOIN_CHECK_PERIOD);
         if (!reported.isEmpty() && node.phase() == Phase.UP) {
-          System.err.println(name + " has joined the cluster");
+          System.err.println(node.name() + " has joined the cluster");
         }
       } catch (NodeFailed _) {
         String why = node.phaseDetail().isEmpty() ? "no seed has answered" : node.phaseDetail();
         if (node.phase() == Phase.JOINING && !why.equals(reported)) {
           System.err.println(
-              name + " has not joined the cluster yet and keeps trying: " + ShownText.of(why));
+              node.name()
+                  + " has not joined the cluster yet and keeps trying: "
+                  + ShownText.of(why));
           reported = why;
         }
       }

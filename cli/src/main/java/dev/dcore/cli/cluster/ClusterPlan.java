@@ -46,7 +46,7 @@ public record ClusterPlan(
       @Nullable Integer nodes,
       @Nullable String label,
       @Nullable String coordinator,
-      @Nullable AgentTransport transport,
+      @Nullable String transport,
       boolean insecure,
       List<String> options,
       List<String> servers) {}
@@ -153,10 +153,7 @@ public record ClusterPlan(
     if (requested.isEmpty() || requested.equals(current)) {
       return current;
     }
-    if (!ClusterFile.isElsewhere(coordinator)) {
-      throw CommandFailed.usage("--endpoints requires --coordinator etcd or zookeeper");
-    }
-    if (anyRunning) {
+    if (anyRunning && ClusterFile.isElsewhere(coordinator)) {
       throw new CommandFailed(
           "the agents in "
               + dataDirectory
@@ -259,12 +256,12 @@ public record ClusterPlan(
       Path dataDirectory, Optional<ClusterFile> recorded, Request request, boolean anyRunning)
       throws CommandFailed {
     String current = recorded.map(ClusterFile::transport).orElse("");
-    AgentTransport requested = request.transport();
+    String requested = request.transport();
     if (requested == null) {
       return current;
     }
-    String runningTransport = current.isEmpty() ? AgentTransport.TCP.toString() : current;
-    if (anyRunning && !requested.toString().equals(runningTransport)) {
+    String runningTransport = current.isEmpty() ? "tcp" : current;
+    if (anyRunning && !requested.equals(runningTransport)) {
       throw new CommandFailed(
           "the agents in "
               + dataDirectory
@@ -272,7 +269,7 @@ public record ClusterPlan(
               + runningTransport
               + ": to change that, run `dcore down` first");
     }
-    return requested.toString();
+    return requested;
   }
 
   /// Returns whether the agents use certificates to protect their traffic.

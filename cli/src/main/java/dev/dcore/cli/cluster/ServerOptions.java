@@ -1,7 +1,6 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.command.Word;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
@@ -12,17 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options for connecting to the etcd or ZooKeeper servers that coordinate a cluster.
+/// The options for logging in to the etcd or ZooKeeper servers that `--endpoints` names.
 final class ServerOptions {
-  @Option(
-      names = "--endpoints",
-      paramLabel = "HOST:PORT,…",
-      hideParamSyntax = true,
-      split = ",",
-      converter = Word.class,
-      description = "The etcd or ZooKeeper servers that coordinate the cluster.")
-  private List<String> endpoints = List.of();
-
   @Option(
       names = "--endpoints-user",
       paramLabel = "NAME",
@@ -54,7 +44,7 @@ final class ServerOptions {
   private @Nullable Path key;
 
   /// Returns these options as agent arguments; empty if no servers are named.
-  List<String> arguments() throws CommandFailed {
+  List<String> arguments(List<String> endpoints) throws CommandFailed {
     List<String> arguments = new ArrayList<>();
     if (endpoints.isEmpty()) {
       if (user != null || password != null || authority != null) {
@@ -82,7 +72,7 @@ final class ServerOptions {
   /// Returns the connection settings that these options describe.
   ///
   /// @param namespace the cluster's key namespace on the servers; see [KvServers]
-  KvServers servers(String namespace) throws CommandFailed {
+  KvServers servers(List<String> endpoints, String namespace) throws CommandFailed {
     return new KvServers(
         endpoints,
         namespace,

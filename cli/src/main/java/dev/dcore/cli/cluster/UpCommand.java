@@ -10,12 +10,14 @@ import dev.dcore.cli.applications.ApplicationStart;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.MemorySize;
-import dev.dcore.cli.command.Word;
 import dev.dcore.cli.members.LiveView;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.planning.Requirements;
 import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.properties.NodeOption;
+import dev.dcore.node.properties.NodeOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /// `dcore up`.
@@ -44,6 +47,38 @@ public final class UpCommand extends AskingCommand {
   /// so far.
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
+  private final NodeFlags flags =
+      new NodeFlags()
+          .add(NodeOption.CLUSTER)
+          .add(
+              NodeOption.COORDINATOR,
+              "How the agents share state (default: the previous setting, initially raft). "
+                  + "raft replicates one store, with up to five voters. gossip has no leader and "
+                  + "is eventually consistent; it shares keys, services and settings. "
+                  + "etcd and zookeeper use the --endpoints servers, or else start a local server.")
+          .add(NodeOption.ENDPOINTS)
+          .add(NodeOption.SHARED_KEYS)
+          .add(
+              NodeOption.TRANSPORT,
+              "Transport between agents: tcp, websocket (default: the previous setting, "
+                  + "initially tcp).")
+          .add(
+              NodeOption.STORAGE_ENGINE,
+              "Storage engine: memory, or rocksdb for data larger than memory. Applies when an "
+                  + "agent next starts (default: the previous setting, initially memory).")
+          .add(
+              NodeOption.ELECTION_TIMEOUT,
+              "How long the store tolerates a silent or stalled leader. Applies when an agent "
+                  + "next starts (default: the previous setting, initially 500ms).")
+          .add(
+              NodeOption.INSECURE,
+              "Creates a cluster without certificates. Any user of this machine can join it, "
+                  + "and read and write its store.");
+
+  @SuppressWarnings("UnusedVariable") // picocli reads it.
+  @Mixin
+  private CommandSpec nodeFlags = flags.mixin();
+
   @Mixin private DetectionOptions detection = new DetectionOptions();
   @Mixin private ServerOptions servers = new ServerOptions();
   @Mixin private ClusterEtcd etcd = new ClusterEtcd();
@@ -55,36 +90,6 @@ public final class UpCommand extends AskingCommand {
   private @Nullable Integer nodes;
 
   @Option(
-      names = "--cluster",
-      paramLabel = "LABEL",
-      description =
-          "Cluster label (default: dcore). Agents with different labels never join each other.")
-  private @Nullable String label;
-
-  @Option(
-      names = "--coordinator",
-      paramLabel = "KIND",
-      converter = Word.Kind.class,
-      description =
-          "How the agents share state (default: the previous setting, initially raft). "
-              + "raft replicates one store, with up to five voters. gossip has no leader and "
-              + "is eventually consistent; it shares keys, services and settings. "
-              + "etcd and zookeeper use the --endpoints servers, or "
-              + "else start a local server.")
-  private @Nullable String coordinator;
-
-  @Option(names = "--shared-keys", description = AgentCommand.SHARED_KEYS)
-  private @Nullable Boolean sharedKeys;
-
-  @Option(
-      names = "--transport",
-      paramLabel = "KIND",
-      description =
-          "Transport between agents: ${COMPLETION-CANDIDATES} (default: the previous "
-              + "setting, initially tcp).")
-  private @Nullable AgentTransport transport;
-
-  @Option(
       names = "--memory",
       paramLabel = "SIZE",
       converter = MemorySize.Converter.class,
@@ -92,24 +97,6 @@ public final class UpCommand extends AskingCommand {
           "Memory budget of each agent, such as 4g or 512m. Applies when the agent next "
               + "starts (default: the previous setting, initially 1g).")
   private @Nullable MemorySize memory;
-
-  @Option(
-      names = "--state",
-      paramLabel = "KIND",
-      converter = Word.Kind.class,
-      description =
-          "Storage engine: memory, or rocksdb for data larger than memory. Applies when an "
-              + "agent next starts (default: the previous setting, initially memory).")
-  private @Nullable String state;
-
-  @Option(
-      names = "--election-timeout",
-      paramLabel = "TIME",
-      converter = ElectionTimeoutConverter.class,
-      description =
-          "How long the store tolerates a silent or stalled leader. Applies when an agent next "
-              + "starts (default: the previous setting, initially 500ms).")
-  private @Nullable Duration electionTimeout;
 
   @Option(
       names = "--dns",
@@ -131,13 +118,6 @@ public final class UpCommand extends AskingCommand {
   private List<Path> applications = List.of();
 
   @Option(
-      names = "--insecure",
-      description =
-          "Creates a cluster without certificates. Any user of this machine can join it, "
-              + "and read and write its store.")
-  private boolean insecure;
-
-  @Option(
       names = "--secure",
       description =
           "Gives certificates to the agents of an insecure cluster, one at a time and "
@@ -157,7 +137,8 @@ public final class UpCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    checkArguments();
+    NodeOptions options = flags.read();
+    checkArguments(options);
     Path dataDirectory = agents.directory();
     if (DataDirectory.isOfOneAgent(dataDirectory)) {
       throw new CommandFailed(
@@ -168,7 +149,7 @@ public final class UpCommand extends AskingCommand {
     try (Interrupts _ = Interrupts.to(() -> interrupted(dataDirectory))) {
       boolean startedSome;
       try {
-        startedSome = bringUp(dataDirectory);
+        startedSome = bringUp(options, dataDirectory);
       } finally {
         startupFinished.countDown();
       }
@@ -180,8 +161,8 @@ public final class UpCommand extends AskingCommand {
     }
   }
 
-  private void checkArguments() throws CommandFailed {
-    if (secure && insecure) {
+  private void checkArguments(NodeOptions options) throws CommandFailed {
+    if (secure && options.isOn(NodeOption.INSECURE)) {
       throw CommandFailed.usage("--secure and --insecure cannot be combined");
     }
     Integer count = nodes;
@@ -194,11 +175,7 @@ public final class UpCommand extends AskingCommand {
           "--dns takes a port from 1 to " + (PORT_MAX - ClusterPlan.NODES_MAX) + ", not " + port);
     }
     etcd.check();
-    String kind = state;
-    if (kind != null && !AgentCommand.STATES.contains(kind)) {
-      throw CommandFailed.unknown("storage engine", kind, AgentCommand.STATES);
-    }
-    String requested = coordinator;
+    String requested = options.text(NodeOption.COORDINATOR);
     if ("memory".equals(requested)) {
       throw CommandFailed.usage(
           "the memory coordinator is for programs in one JVM, not for agents: choose raft");
@@ -207,7 +184,7 @@ public final class UpCommand extends AskingCommand {
       throw CommandFailed.unknown("coordinator", requested, ClusterPlan.COORDINATORS);
     }
     try {
-      String clusterLabel = label;
+      String clusterLabel = options.text(NodeOption.CLUSTER);
       if (clusterLabel != null) {
         MemberName.require("a cluster's label", clusterLabel);
       }
@@ -219,7 +196,8 @@ public final class UpCommand extends AskingCommand {
   /// Starts the agents that are not running, applies the options, and prints the cluster's status.
   ///
   /// @return false if all agents were already running
-  private boolean bringUp(Path dataDirectory) throws CommandFailed, InterruptedException {
+  private boolean bringUp(NodeOptions options, Path dataDirectory)
+      throws CommandFailed, InterruptedException {
     long began = System.nanoTime();
     boolean startsSome;
     if (detection.anyGiven()) {
@@ -233,14 +211,14 @@ public final class UpCommand extends AskingCommand {
               dataDirectory,
               new ClusterPlan.Request(
                   nodes,
-                  label,
-                  coordinator,
-                  transport,
-                  insecure,
+                  options.text(NodeOption.CLUSTER),
+                  options.text(NodeOption.COORDINATOR),
+                  options.text(NodeOption.TRANSPORT),
+                  options.isOn(NodeOption.INSECURE),
                   detection.arguments(),
-                  servers.arguments()));
+                  servers.arguments(options.list(NodeOption.ENDPOINTS))));
       startsSome = !plan.missing().isEmpty();
-      ClusterFile cluster = applyStartupOptions(plan, dataDirectory);
+      ClusterFile cluster = applyStartupOptions(options, plan, dataDirectory);
       boolean applicationsChanged = !cluster.applications().equals(plan.cluster().applications());
       // A cluster is "guarded" if its agents use certificates.
       if (secure && !cluster.guarded()) {
@@ -356,14 +334,19 @@ public final class UpCommand extends AskingCommand {
 
   /// Returns the cluster's configuration, updated with the options that take effect the next time
   /// an agent starts.
-  private ClusterFile applyStartupOptions(ClusterPlan plan, Path dataDirectory)
+  private ClusterFile applyStartupOptions(NodeOptions options, ClusterPlan plan, Path dataDirectory)
       throws CommandFailed {
+    try {
+      options.set(NodeOption.COORDINATOR, plan.cluster().coordinator()).check();
+    } catch (Misconfigured e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    }
     MemorySize budget = memory;
-    String kind = state;
+    String kind = options.text(NodeOption.STORAGE_ENGINE);
     ClusterFile cluster =
         budget == null ? plan.cluster() : plan.cluster().withMemory(budget.bytes());
-    cluster = withSharedKeys(kind == null ? cluster : cluster.withState(kind), plan);
-    Duration election = electionTimeout;
+    cluster = withSharedKeys(options, kind == null ? cluster : cluster.withState(kind), plan);
+    Duration election = options.get(NodeOption.ELECTION_TIMEOUT, Duration.class);
     if (election != null && cluster.voters().isEmpty()) {
       throw CommandFailed.usage(
           "--election-timeout applies to a replicated store, and this cluster has none");
@@ -418,13 +401,11 @@ public final class UpCommand extends AskingCommand {
     return String.join(", ", nodes.stream().map(RecordedNode::name).toList());
   }
 
-  private ClusterFile withSharedKeys(ClusterFile cluster, ClusterPlan plan) throws CommandFailed {
-    Boolean wanted = sharedKeys;
+  private static ClusterFile withSharedKeys(
+      NodeOptions options, ClusterFile cluster, ClusterPlan plan) throws CommandFailed {
+    Boolean wanted = options.get(NodeOption.SHARED_KEYS, Boolean.class);
     if (wanted == null || wanted == cluster.sharedKeys()) {
       return cluster;
-    }
-    if (!cluster.coordinator().equals("gossip")) {
-      throw CommandFailed.usage("--shared-keys requires --coordinator gossip");
     }
     if (plan.missing().size() < cluster.nodes().size()) {
       throw new CommandFailed(
@@ -434,9 +415,9 @@ public final class UpCommand extends AskingCommand {
   }
 
   /// Starts a local etcd or ZooKeeper server, unless external servers are configured.
-  private ClusterFile withCoordinator(ClusterFile cluster, Path dataDirectory)
+  private static ClusterFile withCoordinator(ClusterFile cluster, Path dataDirectory)
       throws CommandFailed, InterruptedException {
-    if (!cluster.coordinatedElsewhere() || !servers.arguments().isEmpty()) {
+    if (!cluster.coordinatedElsewhere()) {
       return cluster;
     }
     LocalServer local = new LocalServer(cluster.coordinator(), dataDirectory);

@@ -124,13 +124,13 @@ class ClusterPlanTest {
 
   @Test
   void theTransportCannotChangeWhileAnAgentRuns() throws Exception {
-    ClusterFile cluster = transported(AgentTransport.WEBSOCKET).cluster();
+    ClusterFile cluster = transported("websocket").cluster();
     assertEquals(
         List.of("--transport", "websocket", "--coordinator", "gossip", "--shared-keys=true"),
         cluster.arguments(List.of()));
     runFirst(cluster);
     assertEquals("websocket", plan(null, null).cluster().transport());
-    CommandFailed failed = assertThrows(CommandFailed.class, () -> transported(AgentTransport.TCP));
+    CommandFailed failed = assertThrows(CommandFailed.class, () -> transported("tcp"));
     assertTrue(String.valueOf(failed.getMessage()).contains("dcore down"), failed::toString);
   }
 
@@ -208,7 +208,7 @@ class ClusterPlanTest {
         new ClusterPlan.Request(nodes, label, "gossip", null, true, List.of(), List.of()));
   }
 
-  private ClusterPlan transported(AgentTransport transport) throws CommandFailed {
+  private ClusterPlan transported(String transport) throws CommandFailed {
     return ClusterPlan.make(
         directory,
         new ClusterPlan.Request(2, null, "gossip", transport, true, List.of(), List.of()));

@@ -8,10 +8,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -19,25 +15,13 @@ import tools.jackson.databind.json.JsonMapper;
 /// only if the property asks for it. Merely adding a bean must not change the codec, because stored
 /// data and the application's other instances depend on the encoding.
 final class Codecs {
-  /// This property is bound separately from [DcoreProperties]. Adding a component to that record
-  /// would change its constructor, which is part of the released API.
-  static final ConfigurationPropertyName PROPERTY = ConfigurationPropertyName.of("dcore.codec");
 
   private Codecs() {}
 
-  /// Returns the codec that the application has configured.
-  static Codec configured(ApplicationContext context) {
-    String propertyValue =
-        Binder.get(context.getEnvironment())
-            .bind(PROPERTY, Bindable.of(String.class))
-            .orElseGet(() -> "");
-    String name = StartProperties.unquoted(propertyValue);
-    return named(name.isEmpty() ? null : name, context);
-  }
-
-  /// Returns the codec for a bean name or for `jackson`. A null name selects the default codec.
-  static Codec named(@Nullable String name, ListableBeanFactory beans) {
-    if (name == null) {
+  /// Returns the codec for a bean name or for `jackson`. Without a name, it is the default codec.
+  static Codec named(@Nullable String property, ListableBeanFactory beans) {
+    String name = property == null ? "" : StartProperties.unquoted(property);
+    if (name.isEmpty()) {
       return Codec.JSON_RECORDS;
     } else if (beans.containsBean(name) && beans.isTypeMatch(name, Codec.class)) {
       return beans.getBean(name, Codec.class);

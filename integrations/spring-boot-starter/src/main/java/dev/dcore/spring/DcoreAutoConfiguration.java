@@ -93,7 +93,7 @@ public final class DcoreAutoConfiguration {
         ConfigurableApplicationContext context)
         throws InterruptedException {
       prepare(Mode.MEMBER, properties, context.getBeanFactory());
-      Codec codec = Codecs.configured(context);
+      Codec codec = Codecs.named(properties.codec(), context);
       Consumer<NodeBuilder> configure =
           builder -> {
             builder.codec(codec);
@@ -138,7 +138,7 @@ public final class DcoreAutoConfiguration {
             "dcore.client makes this instance a client, but only a member runs an Application",
             "remove either dcore.client or the beans of that type");
       }
-      Codec codec = Codecs.configured(context);
+      Codec codec = Codecs.named(properties.codec(), context);
       DcoreClient client = ClientStart.start(properties.start()).withCodec(codec);
       return Readiness.await(client, properties.startTimeout());
     }

@@ -1,22 +1,23 @@
 package dev.dcore.spring;
 
-import static dev.dcore.node.properties.StartProperties.CLUSTER;
-import static dev.dcore.node.properties.StartProperties.RAFT;
-
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.properties.StartProperties;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.ReflectionUtils;
 
-/// The `dcore.*` configuration properties. IDEs show the descriptions as plain text.
+/// The `dcore.*` configuration properties. Spring generates the metadata for IDEs from this record,
+/// which therefore has a component for each property in [dev.dcore.node.properties.NodeOption].
+/// IDEs show the descriptions as plain text.
 ///
 /// @param enabled Whether to start a member or a client, and to take part in elections.
 /// @param name Name of this instance, unique in the cluster. A member keeps the name that its data
@@ -56,6 +57,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /// @param endpoints HOST:PORT of each etcd or ZooKeeper server, if that is the coordinator.
 /// @param sharedKeys Whether the coordinator gossip replicates keys too, as it does by default.
 ///   They are eventually consistent.
+/// @param codec Codec for jobs, messages and replicated values: jackson for the application's
+///   JsonMapper, which needs dcore-jackson, or the name of a Codec bean. The default supports
+///   records.
 /// @param startTimeout How long startup waits for the cluster to be ready. The application then
 ///   starts anyway, so that instances can start one after another.
 /// @param stopTimeout How long a member waits at shutdown for running handlers before it interrupts
@@ -85,60 +89,37 @@ public record DcoreProperties(
     @DefaultValue("raft") String coordinator,
     @DefaultValue List<String> endpoints,
     @Nullable Boolean sharedKeys,
+    @Nullable String codec,
     @DefaultValue("10s") Duration startTimeout,
     @DefaultValue("15s") Duration stopTimeout,
     @DefaultValue Client client,
     @DefaultValue Leader leader) {
-  /// Treats empty values as unset. A Spring profile cannot remove a property, so overriding it with
-  /// an empty value is the only way to unset it.
-  public DcoreProperties {
-    name = blankToNull(name);
-    seeds = withoutBlanks(seeds);
-    voters = withoutBlanks(voters);
-    bind = blankToNull(bind);
-    advertise = blankToNull(advertise);
-    dataDirectory = blankToNull(dataDirectory);
-    cluster = Objects.requireNonNullElse(blankToNull(cluster), CLUSTER);
-    storageEngine = keyword(storageEngine);
-    admin = blankToNull(admin);
-    credentials = blankToNull(credentials);
-    joinToken = blankToNull(joinToken);
-    coordinator = Objects.requireNonNullElse(keyword(coordinator), RAFT);
-    endpoints = withoutBlanks(endpoints);
-  }
-
   /// Converts these properties to the form that is used to start a member or a client.
   StartProperties start() {
-    Map<String, @Nullable Object> values = new HashMap<>();
-    values.put("name", name);
-    values.put("seeds", String.join(",", seeds));
-    values.put("voters", String.join(",", voters));
-    values.put("expect", expect);
-    values.put("lasting", lasting);
-    values.put("temporary", temporary);
-    values.put("no-replica", noReplica);
-    values.put("bind", bind);
-    values.put("advertise", advertise);
-    values.put("data-directory", dataDirectory);
-    values.put("cluster", cluster);
-    values.put("transport", transport.name());
-    values.put("storage-engine", storageEngine);
-    tags.forEach((tag, value) -> values.put(StartProperties.TAG + tag, value));
-    values.put("admin", admin);
-    values.put("credentials", credentials);
-    values.put("join-token", joinToken);
-    values.put("insecure", insecure);
-    values.put("coordinator", coordinator);
-    values.put("endpoints", String.join(",", endpoints));
-    values.put("shared-keys", sharedKeys);
-    values.put("stop-timeout", stopTimeout);
-    values.put("client.agents", String.join(",", client.agents()));
-    values.put("client.token", client.token());
-    values.put("client.authority", client.authority());
-    values.put("client.directory", client.directory());
-    Map<String, String> texts = new HashMap<>();
-    values.forEach((property, value) -> texts.put(property, Objects.toString(value, "")));
+    Map<String, String> texts = texts("", this);
+    texts.putAll(texts("client.", client));
+    tags.forEach((tag, value) -> texts.put(StartProperties.TAG + tag, value));
     return new StartProperties(texts);
+  }
+
+  /// Returns those components of the record that the table of options knows, by property name.
+  private static Map<String, String> texts(String prefix, Record properties) {
+    Map<String, String> texts = new HashMap<>();
+    for (RecordComponent each : properties.getClass().getRecordComponents()) {
+      String name = prefix + DataObjectPropertyName.toDashedForm(each.getName());
+      Object value = ReflectionUtils.invokeMethod(each.getAccessor(), properties);
+      if (value instanceof List<?> list) {
+        value =
+            list.stream()
+                .map(String::valueOf)
+                .filter(element -> !StartProperties.unquoted(element).isEmpty())
+                .collect(Collectors.joining(","));
+      }
+      if (value != null && !(value instanceof Map) && StartProperties.NAMES.contains(name)) {
+        texts.put(name, value.toString());
+      }
+    }
+    return texts;
   }
 
   /// Any of these properties makes the application a client instead of a member.
@@ -154,16 +135,8 @@ public record DcoreProperties(
       @Nullable String token,
       @Nullable String authority,
       @Nullable String directory) {
-    public Client {
-      agents = withoutBlanks(agents);
-      token = blankToNull(token);
-      authority = blankToNull(authority);
-      directory = blankToNull(directory);
-    }
-
-    // Returns whether any client property is set.
     boolean isConfigured() {
-      return !agents.isEmpty() || token != null || authority != null || directory != null;
+      return new StartProperties(texts("client.", this)).isClient();
     }
 
     /// Omits the token.
@@ -183,20 +156,6 @@ public record DcoreProperties(
     public Leader {
       roles = StartProperties.elements(roles);
     }
-  }
-
-  private static @Nullable String blankToNull(@Nullable String value) {
-    return value == null || StartProperties.unquoted(value).isEmpty() ? null : value.strip();
-  }
-
-  private static List<String> withoutBlanks(List<String> values) {
-    return values.stream().filter(each -> blankToNull(each) != null).map(String::strip).toList();
-  }
-
-  /// Converts a value to lower case, or to null if it is empty. This makes values such as `rocksdb`
-  /// case-insensitive, like Spring's enum properties.
-  private static @Nullable String keyword(@Nullable String value) {
-    return value == null ? null : blankToNull(value.toLowerCase(Locale.ROOT));
   }
 
   /// Omits the tokens.

@@ -60,21 +60,6 @@ final class TypedValues extends AbstractBindHandler {
         : ApplicationConversionService.getSharedInstance().convert(text, type);
   }
 
-  /// Binds the codec's property, which is not a component of [DcoreProperties], so that Spring does
-  /// not reject it as unknown.
-  @Override
-  public void onFinish(
-      ConfigurationPropertyName name,
-      Bindable<?> target,
-      BindContext context,
-      @Nullable Object result)
-      throws Exception {
-    if (name.equals(PREFIX)) {
-      var _ = context.getBinder().bind(Codecs.PROPERTY, Bindable.of(String.class), this);
-    }
-    super.onFinish(name, target, context, result);
-  }
-
   static Duration duration(String text) {
     try {
       return DurationStyle.detectAndParse(text);

@@ -3,6 +3,7 @@ package dev.dcore.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.node.properties.StartProperties;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
@@ -33,6 +34,12 @@ class MetadataIT {
       properties.put(((Map<?, ?>) each).get("name"), (Map<?, ?>) each);
     }
     return properties;
+  }
+
+  @Test
+  void everyPropertyOfTheTableHasAComponent() {
+    assertThat(names("dcore", DcoreProperties.class))
+        .containsAll(StartProperties.NAMES.stream().map(name -> "dcore." + name).toList());
   }
 
   @Test

@@ -209,7 +209,7 @@ class StartTest {
           coordinator=gossip shared-keys=true leader.roles=a start-timeout=0 | with consensus
           coordinator=Etcd endpoints=,                   | dcore.endpoints is not set
           credentials=DIR/none                           | Set dcore.credentials to the path
-          insecure=true credentials=DIR                  | dcore.insecure contradicts
+          insecure=true credentials=DIR                  | dcore.insecure and dcore.credentials
           leader.lease=1s enabled=false                  | dcore.leader.lease is only
           bind=0.0.0.0:0 data-directory=DIR              | Set dcore.advertise
           client.directory=DIR expect=3 bind=127.0.0.1:0 | only a member can use dcore.bind, dcore.expect

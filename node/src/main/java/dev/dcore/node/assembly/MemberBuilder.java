@@ -45,6 +45,9 @@ import dev.dcore.node.crdt.CrdtFeature;
 import dev.dcore.node.gossip.VouchDatagrams;
 import dev.dcore.node.members.CommonOptions;
 import dev.dcore.node.messaging.MessagingFeature;
+import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.properties.NodeOption;
+import dev.dcore.node.properties.NodeOptions;
 import dev.dcore.node.security.AuthorityDirectory;
 import dev.dcore.node.security.CertificateHosts;
 import dev.dcore.node.security.CredentialsSetup;
@@ -461,9 +464,8 @@ public final class MemberBuilder extends NodeBuilder {
   @Override
   public Node start() throws NodeFailed, InterruptedException {
     String member = MemberName.require("a member's name", name == null ? "" : name);
-    if (Boolean.TRUE.equals(sharedKeys)
-        && (coordinator == null || !coordinator.name().equals("gossip"))) {
-      throw new IllegalArgumentException("sharedKeys requires coordinator(Coordinators.gossip())");
+    if (sharedKeys != null) {
+      checkSharedKeys();
     }
     Platform platform = Platform.current();
     Path directory =
@@ -476,6 +478,17 @@ public final class MemberBuilder extends NodeBuilder {
       closeOnShutdown(node);
     }
     return node;
+  }
+
+  private void checkSharedKeys() {
+    try {
+      new NodeOptions(option -> option == NodeOption.SHARED_KEYS ? "sharedKeys" : "the coordinator")
+          .set(NodeOption.SHARED_KEYS, sharedKeys)
+          .set(NodeOption.COORDINATOR, coordinator == null ? null : coordinator.name())
+          .check();
+    } catch (Misconfigured e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   private MemberNode launch(String member, Path directory) throws NodeFailed, InterruptedException {

@@ -2,8 +2,7 @@ package dev.dcore.node.properties;
 
 import java.io.File;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -17,28 +16,7 @@ import org.slf4j.LoggerFactory;
 final class AgentVariables {
   private static final Logger LOG = LoggerFactory.getLogger(AgentVariables.class);
 
-  private static final String DATA_DIR = "DCORE_DATA_DIR";
-
-  private static final List<Map.Entry<String, String>> PROPERTIES =
-      List.of(
-          Map.entry(DATA_DIR, "data-directory"),
-          Map.entry("DCORE_JOIN", "seeds"),
-          Map.entry("DCORE_JOIN_DNS", "seeds"),
-          Map.entry("DCORE_STATE", "storage-engine"),
-          Map.entry("DCORE_TAG", "tags"));
-
-  private static final List<String> AGENT_ONLY_VARIABLES =
-      List.of(
-          "DCORE_AUTHORITY_DIR",
-          "DCORE_CERTIFICATE_HOST",
-          "DCORE_CONFIG",
-          "DCORE_CRDT_REPLICAS",
-          "DCORE_ELECTION_TIMEOUT",
-          "DCORE_HISTORY",
-          "DCORE_HISTORY_SIZE",
-          "DCORE_JOIN_FILE",
-          "DCORE_MEMORY",
-          "DCORE_PROTECTION");
+  private static final String AGENT_ONLY = "{} is ignored, because only an agent has that option";
 
   private AgentVariables() {}
 
@@ -47,30 +25,38 @@ final class AgentVariables {
       StartProperties properties, Function<String, @Nullable String> environment) {
     Function<String, String> variables =
         name -> Objects.requireNonNullElse(environment.apply(name), "").strip();
-    AGENT_ONLY_VARIABLES.stream()
-        .filter(name -> !variables.apply(name).isEmpty())
-        .forEach(name -> LOG.warn("{} is ignored, because only an agent has that option", name));
+    Stream.of("DCORE_CONFIG", "DCORE_MEMORY")
+        .filter(variable -> !variables.apply(variable).isEmpty())
+        .forEach(variable -> LOG.warn(AGENT_ONLY, variable));
     StartProperties filled = properties;
-    for (Map.Entry<String, String> each : PROPERTIES) {
-      String value = variables.apply(each.getKey());
+    for (NodeOption option : NodeOption.values()) {
+      String flag = option.flag();
+      // A seed's host name stands for all of its addresses too.
+      String property = option == NodeOption.SEED_NAMES ? "seeds" : option.property();
+      if (flag == null || flag.equals("--" + property)) {
+        continue;
+      }
+      String variable = "DCORE_" + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+      String value = variables.apply(variable);
       if (value.isEmpty()) {
         continue;
       }
-      StartProperties next = filled.with(each.getValue(), value);
-      if (filled.isSet(each.getValue())) {
-        LOG.warn("{} is ignored, because dcore.{} is set", each.getKey(), each.getValue());
-      } else if (each.getKey().equals(DATA_DIR) && wouldAbandonData(next)) {
-        LOG.warn("{} is ignored until you move the member's data there from .dcore", DATA_DIR);
+      if (property == null) {
+        LOG.warn(AGENT_ONLY, variable);
+      } else if (filled.isSet(property)) {
+        LOG.warn("{} is ignored, because dcore.{} is set", variable, property);
+      } else if (option == NodeOption.DATA_DIRECTORY
+          && wouldAbandonData(filled.with(property, value))) {
+        LOG.warn("{} is ignored until you move the member's data there from .dcore", variable);
       } else {
-        filled = next;
+        filled = filled.with(property, value);
       }
     }
     return filled;
   }
 
-  /// Returns whether using `DCORE_DATA_DIR` would leave this member's existing data behind. Earlier
-  /// releases ignored the variable, so the directory that it names may be empty while the data is
-  /// in the default directory.
+  /// Returns whether using `DCORE_DATA_DIR` would leave this member's existing data behind. That is
+  /// the case if its directory is empty, while the default directory has data.
   private static boolean wouldAbandonData(StartProperties properties) {
     Path directory = properties.path("data-directory");
     String name = properties.text("name");

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /// Creates and connects a client as configured by the `dcore.client.*` properties. It rejects
 /// incomplete or contradictory properties with a message that says how to fix them.
 public final class ClientStart {
+  private static final List<String> SHARED_WITH_MEMBERS =
+      List.of("insecure", "name", "stop-timeout");
+
   private ClientStart() {}
 
   public static DcoreClient start(StartProperties properties) {
@@ -30,8 +33,10 @@ public final class ClientStart {
 
   private static void requireNoMemberProperties(StartProperties properties) {
     String names =
-        StartProperties.MEMBER_PROPERTIES.stream()
+        StartProperties.NAMES.stream()
+            .filter(name -> !name.startsWith("client.") && !SHARED_WITH_MEMBERS.contains(name))
             .filter(properties::isSet)
+            .sorted()
             .map(name -> "dcore." + name)
             .collect(Collectors.joining(", "));
     if (!names.isEmpty()) {

@@ -4,9 +4,7 @@ import static dev.dcore.node.properties.Misconfigured.check;
 
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.persistence.DirectoryInUse;
-import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.cluster.MemberName;
-import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
@@ -39,7 +37,7 @@ public final class MemberStart {
   private static final String IN_TESTS =
       "; in tests, leave dcore.seeds, voters, name, bind and data-directory empty";
 
-  private final StartProperties properties;
+  private final NodeOptions options;
   private final Consumer<NodeBuilder> customizer;
   private final boolean inTest;
   private final List<String> voters;
@@ -59,14 +57,17 @@ public final class MemberStart {
       Consumer<NodeBuilder> customizer,
       @Nullable Supplier<Path> testDirectory) {
     StartProperties filled = AgentVariables.fill(configured, environment);
-    this.properties = testDirectory == null ? filled : forTest(filled, testDirectory);
+    this.options = (testDirectory == null ? filled : forTest(filled, testDirectory)).options();
     this.customizer = customizer;
     this.inTest = testDirectory != null;
-    this.voters = properties.addresses("voters");
-    this.seeds = properties.addresses("seeds");
-    this.expect = properties.get("expect", Integer::valueOf);
-    this.directory = properties.path("data-directory");
-    this.credentials = properties.path("credentials");
+    this.voters = options.list(NodeOption.VOTERS);
+    this.seeds = options.list(NodeOption.SEEDS);
+    this.expect = options.get(NodeOption.EXPECT, Integer.class);
+    this.directory = options.path(NodeOption.DATA_DIRECTORY);
+    this.credentials = options.path(NodeOption.CREDENTIALS);
+    if (expect != null && expect == 0) {
+      options.set(NodeOption.EXPECT, null); // The customizer chooses the voters.
+    }
   }
 
   /// Gives a test without seeds a cluster of its own, whose data is temporary unless the test says
@@ -87,7 +88,7 @@ public final class MemberStart {
   }
 
   public Node start() throws InterruptedException {
-    requireConsistent();
+    options.check();
     requireMembership();
     try {
       return startOnFreePort(listenAddresses());
@@ -98,7 +99,10 @@ public final class MemberStart {
   }
 
   private Node startOnFreePort(List<String> addresses) throws IOException, InterruptedException {
-    String name = properties.get("name", it -> MemberName.require("a name", it));
+    String name = options.text(NodeOption.NAME);
+    if (name != null) {
+      check("dcore.name", () -> MemberName.require("a name", name));
+    }
     List<Integer> ports = addresses.stream().map(MemberStart::port).toList();
     var choice = new MemberDirectory.Choice(DIRECTORIES, name, voters, ports);
     for (Iterator<String> binds = addresses.iterator(); ; ) {
@@ -144,14 +148,19 @@ public final class MemberStart {
     if (!seeds.isEmpty()) {
       return;
     }
-    if (expect == null && voters.isEmpty() && usesRaft()) {
+    if (options.isOn(NodeOption.NO_REPLICA)) {
+      throw new Misconfigured(
+          "dcore.no-replica is set, but dcore.seeds is not",
+          "join a cluster that has a replicated store, or remove dcore.no-replica");
+    }
+    if (expect == null && voters.isEmpty() && !options.has(NodeOption.COORDINATOR)) {
       throw new Misconfigured(
           "dcore.seeds is not set, so this instance would share nothing with others",
           "set dcore.seeds, with dcore.voters or dcore.expect for a new cluster; or dcore.expect=1"
               + " if this is the only instance");
     }
     int count = Math.max(voters.size(), Objects.requireNonNullElse(expect, 0));
-    if (count > 1 && properties.text("bind") == null) {
+    if (count > 1 && !options.has(NodeOption.BIND)) {
       throw new Misconfigured(
           (voters.size() > 1 ? "dcore.voters" : "dcore.expect")
               + " asks for "
@@ -161,43 +170,8 @@ public final class MemberStart {
     }
   }
 
-  private void requireConsistent() {
-    boolean seeded = !seeds.isEmpty();
-    boolean noReplica = properties.flag("no-replica");
-    if (noReplica && (!seeded || "gossip".equals(properties.keyword("coordinator")))) {
-      throw new Misconfigured(
-          "dcore.no-replica is set, but "
-              + (seeded ? "gossip has no replicated store" : "dcore.seeds is not"),
-          "join a cluster that has a replicated store, or remove dcore.no-replica");
-    }
-    boolean external =
-        Stream.of("etcd", "zookeeper").anyMatch(it -> it.equals(properties.keyword("coordinator")));
-    if (external == properties.addresses("endpoints").isEmpty()) {
-      throw new Misconfigured(
-          "dcore.coordinator is "
-              + properties.keyword("coordinator")
-              + (external ? ", but dcore.endpoints is not set" : ", but dcore.endpoints is set"),
-          "set dcore.endpoints if and only if the coordinator is etcd or zookeeper");
-    }
-    if (properties.flag("shared-keys") && !"gossip".equals(properties.keyword("coordinator"))) {
-      throw new Misconfigured(
-          "dcore.shared-keys is set, but dcore.coordinator is " + properties.keyword("coordinator"),
-          "set dcore.coordinator to gossip, or remove dcore.shared-keys");
-    }
-    if (properties.flag("insecure")
-        && (credentials != null || properties.text("join-token") != null)) {
-      throw new Misconfigured(
-          "dcore.insecure contradicts dcore.credentials and dcore.join-token",
-          "remove dcore.insecure, or remove dcore.credentials and dcore.join-token");
-    }
-  }
-
-  private boolean usesRaft() {
-    return !properties.isSet("coordinator");
-  }
-
   private List<String> listenAddresses() {
-    String bind = properties.text("bind");
+    String bind = options.text(NodeOption.BIND);
     if (bind != null || seeds.isEmpty()) {
       return List.of(Objects.requireNonNullElse(bind, ANY_LOOPBACK_PORT));
     }
@@ -206,68 +180,17 @@ public final class MemberStart {
   }
 
   private NodeBuilder builder(String bind, MemberDirectory home) {
-    NodeBuilder node =
-        Node.builder()
-            .name(home.name())
-            .bind(bind)
-            .dataDirectory(home.path())
-            .insecure(properties.flag("insecure"));
-    set("transport", properties.keyword("transport"), it -> node.transport(transport(it)));
-    set(
-        "cluster",
-        properties.text("cluster"),
-        it -> node.cluster(MemberName.require("a label", it)));
-    set("seeds", seeds.toArray(String[]::new), node::seeds);
-    set("advertise", properties.text("advertise"), node::advertise);
-    set("storage-engine", properties.keyword("storage-engine"), node::storageEngine);
-    set("tags", properties.tags(), it -> node.tags(Metadata.of(it).asMap()));
-    set(
-        "temporary",
-        properties.get("temporary", StartProperties::temporary),
-        it -> it.map(node::temporary));
-    // The first call only validates the address.
-    set("admin", properties.text("admin"), NodeBuilder::listenAddress);
-    set("admin", properties.text("admin"), node::admin);
-    set("credentials", credentials, node::credentials);
-    set("join-token", properties.text("join-token"), node::joinToken);
-    set(
-        "stop-timeout",
-        properties.get("stop-timeout", StartProperties::duration),
-        node::stopTimeout);
-    set("expect", expect == null || expect == 0 ? null : expect, node::expect);
-    set("voters", voters.isEmpty() ? null : voters.toArray(String[]::new), node::voters);
-    String[] endpoints = properties.addresses("endpoints").toArray(String[]::new);
-    set(
-        "coordinator",
-        usesRaft() ? null : properties.keyword("coordinator"),
-        it -> node.coordinator(Coordinators.named(it, endpoints)));
-    if (properties.isSet("shared-keys")) {
-      node.sharedKeys(properties.flag("shared-keys"));
-    }
-    if (properties.flag("lasting")) {
-      node.lasting();
-    }
-    if (properties.flag("no-replica")) {
-      node.withoutReplica();
+    NodeBuilder node = Node.builder();
+    options.applyTo(node);
+    node.name(home.name()).bind(bind).dataDirectory(home.path());
+    String coordinator = options.text(NodeOption.COORDINATOR);
+    if (coordinator != null) {
+      String[] endpoints = options.list(NodeOption.ENDPOINTS).toArray(String[]::new);
+      node.coordinator(
+          check("dcore.coordinator", () -> Coordinators.named(coordinator, endpoints)));
     }
     customizer.accept(node);
     return node;
-  }
-
-  private static TransportKind transport(String name) {
-    return Stream.of(TransportKind.values())
-        .filter(each -> each.name().equalsIgnoreCase(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "it must be one of " + List.of(TransportKind.values())));
-  }
-
-  private static <T> void set(String property, @Nullable T value, Function<T, Object> setter) {
-    if (value != null) {
-      check("dcore." + property, () -> setter.apply(value));
-    }
   }
 
   /// Wraps a startup failure with advice on which properties to change. The node's own error
@@ -288,13 +211,13 @@ public final class MemberStart {
     if (bind.isUnresolved()) {
       return cannotStart(failure, "correct dcore.bind");
     }
-    if (bind.getAddress().isAnyLocalAddress() && properties.text("advertise") == null) {
+    if (bind.getAddress().isAnyLocalAddress() && !options.has(NodeOption.ADVERTISE)) {
       return cannotStart(failure, "set dcore.advertise");
     }
-    if (properties.text("join-token") != null && seeds.isEmpty()) {
+    if (options.has(NodeOption.JOIN_TOKEN) && seeds.isEmpty()) {
       return cannotStart(failure, "set dcore.seeds to a member that accepts dcore.join-token");
     }
-    if (properties.text("join-token") == null
+    if (!options.has(NodeOption.JOIN_TOKEN)
         && credentials != null
         && !Credentials.areIn(credentials)) {
       return cannotStart(
@@ -310,10 +233,10 @@ public final class MemberStart {
   }
 
   private boolean lacksCertificate(Path home) {
-    return !properties.flag("insecure")
+    return !options.isOn(NodeOption.INSECURE)
         && !seeds.isEmpty()
         && credentials == null
-        && properties.text("join-token") == null
+        && !options.has(NodeOption.JOIN_TOKEN)
         && !Credentials.areIn(home.resolve(Credentials.DIRECTORY));
   }
 

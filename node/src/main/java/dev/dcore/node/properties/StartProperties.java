@@ -34,62 +34,29 @@ import org.slf4j.LoggerFactory;
 public final class StartProperties {
   private static final Logger LOG = LoggerFactory.getLogger(StartProperties.class);
 
-  /// The default of `cluster`.
-  public static final String CLUSTER = "dcore";
-
-  /// The default of `coordinator`.
-  public static final String RAFT = "raft";
-
   /// The prefix of properties that set one tag, as in `tags.zone=a`. Alternatively, the property
   /// `tags` takes a list of `NAME=VALUE`.
   public static final String TAG = "tags.";
-
-  /// The properties that only a member has.
-  static final List<String> MEMBER_PROPERTIES =
-      List.of(
-          "admin",
-          "advertise",
-          "bind",
-          "cluster",
-          "coordinator",
-          "credentials",
-          "data-directory",
-          "endpoints",
-          "expect",
-          "join-token",
-          "lasting",
-          "no-replica",
-          "seeds",
-          "shared-keys",
-          "storage-engine",
-          "tags",
-          "temporary",
-          "transport",
-          "voters");
 
   private static final List<String> CLIENT_PROPERTIES =
       List.of("client.agents", "client.authority", "client.directory", "client.token");
 
   /// All property names, except those that start with [#TAG].
   public static final List<String> NAMES =
-      Stream.of(MEMBER_PROPERTIES, CLIENT_PROPERTIES, List.of("insecure", "name", "stop-timeout"))
-          .flatMap(List::stream)
+      Stream.concat(
+              Stream.of(NodeOption.values()).map(NodeOption::property).filter(Objects::nonNull),
+              CLIENT_PROPERTIES.stream())
           .toList();
 
+  /// The defaults that Spring fills in. A property with such a value does not count as set.
   private static final Map<String, String> DEFAULTS =
-      Map.of(
-          "cluster",
-          CLUSTER,
-          "coordinator",
-          RAFT,
-          "lasting",
-          "false",
-          "no-replica",
-          "false",
-          "temporary",
-          "false",
-          "transport",
-          "tcp");
+      Map.ofEntries(
+          Map.entry("cluster", "dcore"),
+          Map.entry("coordinator", "raft"),
+          Map.entry("lasting", "false"),
+          Map.entry("no-replica", "false"),
+          Map.entry("temporary", "false"),
+          Map.entry("transport", "tcp"));
 
   private static final Pattern QUOTED =
       Pattern.compile("([\"'])((?:(?!\\1).)*+)\\1", Pattern.DOTALL);
@@ -113,6 +80,36 @@ public final class StartProperties {
     return CLIENT_PROPERTIES.stream().anyMatch(this::isSet);
   }
 
+  /// Returns the member's options that are set.
+  NodeOptions options() {
+    NodeOptions options = new NodeOptions(option -> "dcore." + option.property());
+    for (NodeOption option : NodeOption.values()) {
+      String name = option.property();
+      if (name != null && isSet(name)) {
+        options.set(option, value(option, name));
+      }
+    }
+    return options;
+  }
+
+  private @Nullable Object value(NodeOption option, String name) {
+    Class<?> type = option.type();
+    if (type == Boolean.class) {
+      return flag(name);
+    } else if (type == Integer.class) {
+      return get(name, Integer::valueOf);
+    } else if (type == Duration.class) {
+      return get(name, StartProperties::duration);
+    } else if (type == Path.class) {
+      return path(name);
+    } else if (type == String[].class) {
+      return addresses(name).isEmpty() ? null : addresses(name).toArray(String[]::new);
+    } else if (type == Metadata.class) {
+      return check("dcore.tags", () -> Metadata.of(tags()));
+    }
+    return option.isKeyword() ? keyword(name) : text(name);
+  }
+
   /// Whether a property differs from its default.
   boolean isSet(String name) {
     String value = unquoted(values.getOrDefault(name, ""));
@@ -134,7 +131,7 @@ public final class StartProperties {
     return value == null ? null : check("dcore." + name, () -> converter.apply(value));
   }
 
-  @Nullable String keyword(String name) {
+  private @Nullable String keyword(String name) {
     return get(name, value -> value.toLowerCase(Locale.ROOT));
   }
 
@@ -151,8 +148,7 @@ public final class StartProperties {
   }
 
   /// Returns a property as a path, with a leading `~` or `file:` expanded. If the unexpanded path
-  /// exists, that path is returned instead. Earlier releases did not expand these prefixes, and may
-  /// have stored the member's data there.
+  /// exists, that path is returned instead, because the member's data may be there.
   @Nullable Path path(String name) {
     String raw = values.getOrDefault(name, "").strip();
     if (isSet(name) && exists(raw)) {
@@ -281,7 +277,8 @@ public final class StartProperties {
       case String time when time.matches(".*\\d.*[a-z]") ->
           Temporary.grace(Temporary.mark(Metadata.EMPTY, duration(time)));
       default ->
-          throw new IllegalArgumentException(raw + " is not true, false or a time such as 10m");
+          throw new IllegalArgumentException(
+              raw + " is not true, false or a time such as 10m, which a temporary member needs");
     };
   }
 }
