@@ -6,8 +6,8 @@ import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.applications.Supervisor.Effect;
 import dev.dcore.kernel.applications.Supervisor.Run;
 import dev.dcore.node.Application;
-import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.OwnedResource;
 import dev.dcore.node.ResourceView;
@@ -74,7 +74,7 @@ public final class ApplicationRuns {
   private final FailureLog failureLog = new FailureLog();
   private final ResourcesFeature resources;
   private final ConfigurationFeature configuration;
-  private final Function<RunScope, ApplicationContext> contexts;
+  private final Node handle;
   private final Deployment deployment;
   private final Map<String, ApplicationSpec> specs = new TreeMap<>();
   private final Map<String, Application> applications = new TreeMap<>();
@@ -95,12 +95,12 @@ public final class ApplicationRuns {
       ResourcesFeature resources,
       ConfigurationFeature configuration,
       Deployment deployment,
-      Function<RunScope, ApplicationContext> contexts) {
+      Node handle) {
     this.node = node;
     this.scheduler = node.scheduler();
     this.resources = resources;
     this.configuration = configuration;
-    this.contexts = contexts;
+    this.handle = handle;
     this.deployment = deployment;
     this.supervisor = deployment.supervisor();
     for (int i = 0; i < deployment.specs().size(); i++) {
@@ -116,6 +116,10 @@ public final class ApplicationRuns {
   /// Returns the applications' specs, by name.
   public Map<String, ApplicationSpec> specs() {
     return Collections.unmodifiableMap(specs);
+  }
+
+  Node node() {
+    return handle;
   }
 
   String bindHost() {
@@ -359,7 +363,7 @@ public final class ApplicationRuns {
     }
     try {
       Application application = Objects.requireNonNull(applications.get(run.application()));
-      ApplicationRun startedRun = scope.call(() -> application.start(contexts.apply(scope)));
+      ApplicationRun startedRun = scope.call(() -> application.start(scope));
       boolean nodeUp =
           step(
               now -> {

@@ -1,13 +1,12 @@
 package dev.dcore.node.applications;
 
-import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.Applications;
+import dev.dcore.node.Node;
 import dev.dcore.node.configuration.ConfigurationFeature;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.resources.ResourcesFeature;
-import java.util.function.Function;
 
 /// The feature that runs users' applications on a node. It starts them once the node is up, and
 /// stops them when the node shuts down. [ApplicationRuns] does the work.
@@ -18,16 +17,16 @@ public final class ApplicationsFeature implements Feature {
 
   /// Creates the feature without starting any application.
   ///
-  /// @param contexts a factory for the context that an application receives each time it starts
+  /// @param node the node that the applications receive. It is still under construction
   public ApplicationsFeature(
       NodeContext context,
       MembersFeature members,
       ResourcesFeature resources,
       ConfigurationFeature configuration,
       Deployment deployment,
-      Function<RunScope, ApplicationContext> contexts) {
+      Node node) {
     this.resources = resources;
-    this.runs = new ApplicationRuns(context, resources, configuration, deployment, contexts);
+    this.runs = new ApplicationRuns(context, resources, configuration, deployment, node);
     this.applications = new SupervisedApplications(context.scheduler(), runs, resources);
     members.reports().contribute(draft -> draft.applications(applications.list()));
   }

@@ -7,7 +7,7 @@ import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.applications.Supervisor.Run;
 import dev.dcore.node.ApplicationContext;
-import dev.dcore.node.OwnedResource;
+import dev.dcore.node.Node;
 import dev.dcore.node.Setting;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.resources.HeldResource;
@@ -20,10 +20,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the threads and ports that belong to one run of an application, and releases them when
-/// the run ends. If the application is sharded, it also gives access to the shard (*share*) that
-/// this run serves. The application uses this class through an [ApplicationContext]. Thread-safe.
-public final class RunScope {
+/// The context of one run of an application. It tracks the run's threads and ports, and releases
+/// them when the run ends. If the application is sharded, it also gives access to the shard
+/// (*share*) that this run serves. Thread-safe.
+public final class RunScope extends ApplicationContext {
   /// How many consecutive ports to try, so that many nodes can share one machine.
   private static final int PORTS_MAX = 100;
 
@@ -33,6 +33,10 @@ public final class RunScope {
   private final @Nullable OwnedShare ownedShare;
   private final Set<Thread> threads = new OrderedSet<>();
   private final List<HttpPort> ports = new CopyOnWriteArrayList<>();
+
+  /// Notified when a thread ends. It is not `this`, which the application can lock.
+  private final Object monitor = new Object();
+
   private volatile boolean ended;
   private volatile @Nullable String address;
 
@@ -45,11 +49,22 @@ public final class RunScope {
     this.ownedShare = ownedShare;
   }
 
-  public Run run() {
+  Run run() {
     return run;
   }
 
-  public void thread(ApplicationContext.Work work) {
+  @Override
+  public Node node() {
+    return runs.node();
+  }
+
+  @Override
+  public int share() {
+    return run.share();
+  }
+
+  @Override
+  public void thread(Work work) {
     Thread thread =
         node.scheduler()
             .thread(
@@ -98,20 +113,24 @@ public final class RunScope {
   ///
   /// @return false if a thread is still running after the timeout
   boolean awaitThreads(long nanos) throws InterruptedException {
-    return node.scheduler().await(this, nanos, threads::isEmpty);
+    return node.scheduler().await(monitor, nanos, threads::isEmpty);
   }
 
-  private synchronized void onThreadEnd() {
-    threads.remove(Thread.currentThread());
-    notifyAll();
+  private void onThreadEnd() {
+    synchronized (monitor) {
+      threads.remove(Thread.currentThread());
+      monitor.notifyAll();
+    }
   }
 
+  @Override
   public void fail(Throwable cause) {
     if (!ended) {
       runs.onFailure(this, cause);
     }
   }
 
+  @Override
   public InetSocketAddress listenAddress(int firstPort) throws IOException {
     String owner = run.application() + " " + firstPort;
     DurablePorts ports = new DurablePorts(node.dataDirectory().resolve("ports"));
@@ -136,7 +155,8 @@ public final class RunScope {
     return address;
   }
 
-  public void serve(int firstPort, ApplicationContext.Answers handler) throws IOException {
+  @Override
+  public void serve(int firstPort, Answers handler) throws IOException {
     for (int attempt = 1; ; attempt++) {
       InetSocketAddress free = listenAddress(firstPort);
       try {
@@ -156,7 +176,7 @@ public final class RunScope {
 
   /// Wraps a request handler so that its calls count as threads of this run. The next run then
   /// starts only after those calls have returned.
-  private ApplicationContext.Answers whileRunning(ApplicationContext.Answers handler) {
+  private Answers whileRunning(Answers handler) {
     return request ->
         call(
             () -> {
@@ -165,6 +185,7 @@ public final class RunScope {
             });
   }
 
+  @Override
   public <T> Setting<T> settings(Class<T> type, T initial, Function<T, String> validator) {
     return runs.setting(run.application(), type, initial, validator);
   }
@@ -177,19 +198,24 @@ public final class RunScope {
     return share;
   }
 
+  @Override
   public byte[] state() {
     return ownedShare == null ? new byte[0] : ownedShare.state();
   }
 
+  @Override
   public void save(byte[] newState) throws KvStoreFailed, InterruptedException {
     requireShare().save(this, newState);
   }
 
-  /// Returns the resource that represents this node's ownership of the shard.
-  ///
-  /// @throws IllegalStateException if the application runs on every node, and so has no shards
-  public OwnedResource resource() {
-    return requireShare().resource();
+  @Override
+  public long fencingToken() {
+    return requireShare().resource().fencingToken();
+  }
+
+  @Override
+  public boolean held() {
+    return requireShare().resource().held();
   }
 
   boolean ended() {
@@ -214,7 +240,7 @@ public final class RunScope {
       // Close the ports before interrupting. Otherwise an interrupted handler could send an error
       // response, and the client would wrongly conclude that its request had no effect.
       ports.forEach(HttpPort::close);
-      synchronized (this) {
+      synchronized (monitor) {
         threads.forEach(Thread::interrupt);
       }
     }

@@ -9,7 +9,6 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.aggregates.AggregatesFeature;
 import dev.dcore.node.applications.ApplicationsFeature;
 import dev.dcore.node.applications.Deployment;
-import dev.dcore.node.applications.RunContext;
 import dev.dcore.node.audit.AuditFeature;
 import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.catalogue.CatalogueFeature;
@@ -145,12 +144,7 @@ final class Features implements Feature {
     applications =
         add(
             new ApplicationsFeature(
-                context,
-                members,
-                resources,
-                configuration,
-                setup.deployment,
-                scope -> new RunContext(node, scope)));
+                context, members, resources, configuration, setup.deployment, node));
     add(new AuditFeature(context, messages, audit, auditSources(setup, store)));
     add(new RemoteFeature(context, store, audit));
     messages.onUnordered(UpstreamReads.NAME, (request, _) -> upstreamReads().serve(request));
