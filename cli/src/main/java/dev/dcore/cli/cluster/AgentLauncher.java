@@ -3,6 +3,7 @@ package dev.dcore.cli.cluster;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.applications.ApplicationFiles;
+import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.Node;
@@ -99,7 +100,7 @@ final class AgentLauncher {
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.startsWith("dcore.given."))
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-    command.addAll(List.of("-cp", classPath(), MAIN, "agent"));
+    command.addAll(List.of("-cp", SourceCompiler.classPath(), MAIN, "agent"));
     command.addAll(List.of("--name", node.name(), "--cluster", cluster.cluster()));
     command.addAll(List.of("--bind", node.address(), "--admin", node.admin()));
     command.addAll(List.of("--data-dir", home.toString(), "--quiet"));
@@ -131,9 +132,5 @@ final class AgentLauncher {
 
   static String java() {
     return System.getProperty("dcore.java", Jvms.java());
-  }
-
-  private static String classPath() {
-    return System.getProperty("dcore.classpath", System.getProperty("java.class.path", ""));
   }
 }

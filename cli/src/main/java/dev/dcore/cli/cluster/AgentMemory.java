@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param processBytes the value of `--memory`
 /// @param stateOnDisk whether the agent uses RocksDB
-/// @param oversized whether the agent's stored data exceeds the budget, which release 0.3 allowed.
-///   Such an agent gets a larger heap so that it can start, but its storage limits stay the same
+/// @param oversized whether the agent's stored data exceeds the budget. Such an agent gets a larger
+///   heap so that it can start, but its storage limits stay the same
 public record AgentMemory(long processBytes, boolean stateOnDisk, boolean oversized) {
   /// From this heap size on, G1 uses 4 MiB regions, twice the usual size. Larger regions waste less
   /// space on large values, but a smaller heap would have too few regions.

@@ -88,11 +88,8 @@ final class ClusterEtcd {
       throw CommandFailed.usage(
           "--etcd needs certificates, and these agents have none: add --etcd-insecure");
     }
-    if (plan.missing().size() < cluster.nodes().size()) {
-      throw new CommandFailed(
-          "the running agents "
-              + describeEtcdSettings(cluster)
-              + ": to change that, run `dcore down` first");
+    if (plan.anyRunning()) {
+      throw ClusterPlan.needsDown("the running agents " + describeEtcdSettings(cluster));
     }
     ClusterFile changed =
         cluster.withEtcd(firstPort, insecure).withEtcdOptions(settings.arguments());

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,57 +54,120 @@ public record ClusterPlan(
   /// Plans the cluster. Recorded nodes keep their ports. While any node is running, the cluster can
   /// grow but not shrink.
   public static ClusterPlan make(Path dataDirectory, Request request) throws CommandFailed {
-    Optional<ClusterFile> recorded = ClusterFile.read(dataDirectory);
-    List<RecordedNode> known = recorded.map(ClusterFile::nodes).orElse(List.of());
-    String label = label(dataDirectory, recorded, request);
+    ClusterFile before = ClusterFile.read(dataDirectory).orElseGet(() -> empty(request));
+    requireSameCluster(dataDirectory, before, request);
+    List<RecordedNode> known = before.nodes();
     boolean anyRunning = known.stream().anyMatch(node -> node.running(dataDirectory).isPresent());
     int count = size(known, request.nodes());
-    if (count < known.size() && anyRunning) {
-      throw new CommandFailed(
-          "the cluster in "
-              + dataDirectory
-              + " has "
-              + known.size()
-              + " nodes: to start fewer, run `dcore down` first");
+    if (anyRunning) {
+      requireCompatible(dataDirectory, before, request, count);
     }
-    List<RecordedNode> nodes = new ArrayList<>(known.subList(0, Math.min(count, known.size())));
-    addNodes(nodes, count);
-    List<RecordedNode> missing =
-        nodes.stream().filter(node -> node.running(dataDirectory).isEmpty()).toList();
-    List<String> options = options(dataDirectory, recorded, request, anyRunning, count);
-    String coordinator = coordinator(dataDirectory, recorded, request);
-    boolean needsRaftGroup =
-        ClusterFile.isElsewhere(coordinator)
-            ? sharesQueues(dataDirectory, recorded, nodes, anyRunning)
-            : coordinator.equals("raft");
-    List<String> voters = needsRaftGroup ? voters(dataDirectory, recorded, nodes) : List.of();
-    String transport = transport(dataDirectory, recorded, request, anyRunning);
-    long memory = recorded.map(ClusterFile::memory).orElse(0L);
-    boolean guarded = guarded(dataDirectory, recorded, request);
-    List<String> servers = servers(dataDirectory, recorded, request, coordinator, anyRunning);
-    int dns = recorded.map(ClusterFile::dns).orElse(0);
+    int kept = Math.min(count, known.size());
+    List<RecordedNode> nodes = new ArrayList<>(known.subList(0, kept));
+    List<String> names =
+        IntStream.rangeClosed(kept + 1, count).mapToObj(number -> "n" + number).toList();
+    List<RecordedNode> added = AgentPorts.choose(names, AgentPorts.of(nodes));
+    nodes.addAll(added);
+    boolean replicated =
+        before.coordinatedElsewhere()
+            ? sharesQueues(dataDirectory, before, nodes, anyRunning)
+            : before.coordinator().equals("raft");
+    // New nodes inherit the failure detector's options from running ones, with the assumed size.
+    boolean keepsDetection = anyRunning || request.options().isEmpty();
     return new ClusterPlan(
         new ClusterFile(
-            label,
-            coordinator,
+            before.cluster(),
+            before.coordinator(),
             nodes,
-            options,
-            voters,
-            memory,
-            transport,
-            guarded,
-            servers,
-            dns,
-            recorded.map(ClusterFile::applications).orElse(List.of()),
-            recorded.map(ClusterFile::state).orElse(""),
-            recorded.map(ClusterFile::etcd).orElse(0),
-            recorded.map(ClusterFile::etcdInsecure).orElse(false),
-            recorded.map(ClusterFile::etcdOptions).orElse(List.of()),
-            recorded.map(ClusterFile::electionMillis).orElse(0L),
-            recorded.map(ClusterFile::sharedKeys).orElse(coordinator.equals("gossip"))),
-        missing,
-        List.copyOf(nodes.subList(Math.min(count, known.size()), nodes.size())),
-        List.copyOf(known.subList(Math.min(count, known.size()), known.size())));
+            keepsDetection
+                ? before.detection()
+                : DetectionOptions.forNodes(request.options(), count),
+            replicated ? voters(dataDirectory, before.voters(), nodes) : List.of(),
+            before.memory(),
+            Objects.requireNonNullElse(request.transport(), before.transport()),
+            before.guarded(),
+            request.servers().isEmpty() ? before.servers() : request.servers(),
+            before.dns(),
+            before.applications(),
+            before.state(),
+            before.etcd(),
+            before.etcdInsecure(),
+            before.etcdOptions(),
+            before.electionMillis(),
+            before.sharedKeys()),
+        nodes.stream().filter(node -> node.running(dataDirectory).isEmpty()).toList(),
+        added,
+        List.copyOf(known.subList(kept, known.size())));
+  }
+
+  /// Returns a new cluster, which has no nodes yet.
+  private static ClusterFile empty(Request request) {
+    String label = Objects.requireNonNullElse(request.label(), "dcore");
+    String coordinator = Objects.requireNonNullElse(request.coordinator(), COORDINATORS.getFirst());
+    return new ClusterFile(
+            label, coordinator, List.of(), List.of(), List.of(), 0, "", !request.insecure())
+        .withSharedKeys(coordinator.equals("gossip"));
+  }
+
+  boolean anyRunning() {
+    return missing.size() < cluster.nodes().size();
+  }
+
+  /// Rejects a change of the options that are fixed when a cluster is created.
+  private static void requireSameCluster(Path dataDirectory, ClusterFile before, Request request)
+      throws CommandFailed {
+    if (request.label() != null && !request.label().equals(before.cluster())) {
+      throw needsOtherDirectory(
+          dataDirectory + " holds the cluster " + before.cluster(), request.label());
+    }
+    if (request.coordinator() != null && !request.coordinator().equals(before.coordinator())) {
+      throw needsOtherDirectory(
+          "the cluster in " + dataDirectory + " is coordinated by " + before.coordinator(),
+          request.coordinator());
+    }
+    if (before.guarded() && request.insecure()) {
+      throw needsOtherDirectory(
+          "the agents in " + dataDirectory + " already have certificates", "--insecure");
+    }
+  }
+
+  /// Rejects a change of the options that must be the same on all running members.
+  private static void requireCompatible(
+      Path dataDirectory, ClusterFile before, Request request, int count) throws CommandFailed {
+    if (count < before.nodes().size()) {
+      throw new CommandFailed(
+          "the cluster in %s has %s nodes: to start fewer, run `dcore down` first"
+              .formatted(dataDirectory, before.nodes().size()));
+    }
+    String agents = "the agents in " + dataDirectory;
+    List<String> detection = before.detection();
+    int given = request.options().size();
+    // The recorded options end with `--expect-nodes`, so compare only the options before it.
+    if (given > 0
+        && !(detection.size() > given && detection.subList(0, given).equals(request.options()))) {
+      throw needsDown(
+          agents
+              + " run with "
+              + (detection.isEmpty() ? "the default timeouts" : String.join(" ", detection)));
+    }
+    String transport = before.transport().isEmpty() ? "tcp" : before.transport();
+    if (request.transport() != null && !request.transport().equals(transport)) {
+      throw needsDown(agents + " run with the transport " + transport);
+    }
+    if (before.coordinatedElsewhere()
+        && !request.servers().isEmpty()
+        && !request.servers().equals(before.servers())) {
+      throw needsDown(agents + " use other servers");
+    }
+  }
+
+  /// Returns the error for an option that cannot change while agents are running.
+  static CommandFailed needsDown(String currentSetting) {
+    return new CommandFailed(currentSetting + ": to change that, run `dcore down` first");
+  }
+
+  private static CommandFailed needsOtherDirectory(String currentSetting, String requested) {
+    return new CommandFailed(currentSetting + ": choose another --data-dir for " + requested);
   }
 
   /// Returns the desired number of nodes, without creating anything.
@@ -122,71 +185,27 @@ public record ClusterPlan(
     return known.isEmpty() ? NODES_DEFAULT : known.size();
   }
 
-  private static String coordinator(
-      Path dataDirectory, Optional<ClusterFile> recorded, Request request) throws CommandFailed {
-    String requested = request.coordinator();
-    String coordinator =
-        recorded
-            .map(ClusterFile::coordinator)
-            .orElse(requested == null ? COORDINATORS.getFirst() : requested);
-    if (requested != null && !requested.equals(coordinator)) {
-      throw new CommandFailed(
-          "the cluster in "
-              + dataDirectory
-              + " is coordinated by "
-              + coordinator
-              + ": choose another --data-dir for "
-              + requested);
-    }
-    return coordinator;
-  }
-
-  private static List<String> servers(
-      Path dataDirectory,
-      Optional<ClusterFile> recorded,
-      Request request,
-      String coordinator,
-      boolean anyRunning)
-      throws CommandFailed {
-    List<String> current = recorded.map(ClusterFile::servers).orElse(List.of());
-    List<String> requested = request.servers();
-    if (requested.isEmpty() || requested.equals(current)) {
-      return current;
-    }
-    if (anyRunning && ClusterFile.isElsewhere(coordinator)) {
-      throw new CommandFailed(
-          "the agents in "
-              + dataDirectory
-              + " use other servers: to change that, run `dcore down` first");
-    }
-    return requested;
-  }
-
   /// Returns whether the agents of an etcd or ZooKeeper cluster should also run a replicated store
   /// for queues and topics.
   ///
-  /// In a cluster created by release 0.2, each agent has its own unreplicated store instead. Such a
+  /// If the record has no voters, each agent may have its own unreplicated store instead. Such a
   /// cluster switches to a replicated store the next time that all agents start together. It does
   /// not switch if any agent has used its own store, because the jobs queued there would become
   /// unreachable.
   private static boolean sharesQueues(
-      Path dataDirectory,
-      Optional<ClusterFile> recorded,
-      List<RecordedNode> nodes,
-      boolean anyRunning) {
-    if (recorded.filter(each -> !each.voters().isEmpty()).isPresent()) {
+      Path dataDirectory, ClusterFile before, List<RecordedNode> nodes, boolean anyRunning) {
+    if (!before.voters().isEmpty()) {
       return true;
     }
     return !anyRunning
-        && Stream.concat(nodes.stream(), recorded.stream().flatMap(each -> each.nodes().stream()))
+        && Stream.concat(nodes.stream(), before.nodes().stream())
             .map(node -> node.directory(dataDirectory).resolve(LogConfig.DEFAULT.directory()))
             .noneMatch(Files::exists);
   }
 
+  /// Returns the recorded voters, or else the first few nodes.
   private static List<String> voters(
-      Path dataDirectory, Optional<ClusterFile> recorded, List<RecordedNode> nodes)
-      throws CommandFailed {
-    List<String> known = recorded.map(ClusterFile::voters).orElse(List.of());
+      Path dataDirectory, List<String> known, List<RecordedNode> nodes) throws CommandFailed {
     if (!known.isEmpty()) {
       if (nodes.size() <= known.size() / 2) {
         throw new CommandFailed(
@@ -200,110 +219,18 @@ public record ClusterPlan(
       }
       return known;
     }
-    return firstVoters(dataDirectory, nodes).stream().map(NodeId::toString).toList();
+    List<Path> homes =
+        nodes.stream()
+            .limit(votersOf(nodes.size()))
+            .map(node -> node.directory(dataDirectory))
+            .toList();
+    return ClusterFile.identities(homes).stream().map(NodeId::toString).toList();
   }
 
-  /// Returns the initial voters: the first few nodes. Their number is odd, because one more voter
-  /// would not tolerate more failures.
-  static List<NodeId> firstVoters(Path dataDirectory, List<RecordedNode> nodes)
-      throws CommandFailed {
-    return identities(dataDirectory, nodes.subList(0, votersOf(nodes.size())));
-  }
-
-  /// Returns the number of voters for a cluster of the given size.
+  /// Returns the number of voters for a cluster of the given size. It is odd, because one more
+  /// voter would not tolerate more failures.
   static int votersOf(int nodes) {
     int limit = Math.min(VOTERS_MAX, nodes);
     return limit % 2 == 0 ? limit - 1 : limit;
-  }
-
-  private static List<NodeId> identities(Path dataDirectory, List<RecordedNode> nodes)
-      throws CommandFailed {
-    return ClusterFile.identities(
-        nodes.stream().map(node -> node.directory(dataDirectory)).toList());
-  }
-
-  /// Returns the failure detector options, which must be the same on all members. While agents are
-  /// running, new nodes inherit their options, including the assumed cluster size.
-  private static List<String> options(
-      Path dataDirectory,
-      Optional<ClusterFile> recorded,
-      Request request,
-      boolean anyRunning,
-      int count)
-      throws CommandFailed {
-    List<String> current = recorded.map(ClusterFile::detection).orElse(List.of());
-    if (request.options().isEmpty()) {
-      return current;
-    }
-    int argumentCount = request.options().size();
-    // The recorded options end with `--expect-nodes`, so compare only the options before it.
-    boolean same =
-        current.size() > argumentCount
-            && current.subList(0, argumentCount).equals(request.options());
-    if (anyRunning && !same) {
-      throw new CommandFailed(
-          "the agents in "
-              + dataDirectory
-              + " run with "
-              + (current.isEmpty() ? "the default timeouts" : String.join(" ", current))
-              + ": to change that, run `dcore down` first");
-    }
-    return anyRunning ? current : DetectionOptions.forNodes(request.options(), count);
-  }
-
-  /// Returns the transport, which must be the same on all members.
-  private static String transport(
-      Path dataDirectory, Optional<ClusterFile> recorded, Request request, boolean anyRunning)
-      throws CommandFailed {
-    String current = recorded.map(ClusterFile::transport).orElse("");
-    String requested = request.transport();
-    if (requested == null) {
-      return current;
-    }
-    String runningTransport = current.isEmpty() ? "tcp" : current;
-    if (anyRunning && !requested.equals(runningTransport)) {
-      throw new CommandFailed(
-          "the agents in "
-              + dataDirectory
-              + " run with the transport "
-              + runningTransport
-              + ": to change that, run `dcore down` first");
-    }
-    return requested;
-  }
-
-  /// Returns whether the agents use certificates to protect their traffic.
-  private static boolean guarded(
-      Path dataDirectory, Optional<ClusterFile> recorded, Request request) throws CommandFailed {
-    boolean guarded = recorded.map(ClusterFile::guarded).orElse(!request.insecure());
-    if (guarded && request.insecure()) {
-      throw new CommandFailed(
-          "the agents in "
-              + dataDirectory
-              + " already have certificates: choose another --data-dir for --insecure");
-    }
-    return guarded;
-  }
-
-  private static String label(Path dataDirectory, Optional<ClusterFile> recorded, Request request)
-      throws CommandFailed {
-    String requested = request.label();
-    String label =
-        recorded.map(ClusterFile::cluster).orElse(requested == null ? "dcore" : requested);
-    if (requested != null && !requested.equals(label)) {
-      throw new CommandFailed(
-          dataDirectory
-              + " holds the cluster "
-              + label
-              + ": choose another --data-dir for "
-              + requested);
-    }
-    return label;
-  }
-
-  private static void addNodes(List<RecordedNode> nodes, int count) throws CommandFailed {
-    List<String> names =
-        IntStream.rangeClosed(nodes.size() + 1, count).mapToObj(number -> "n" + number).toList();
-    nodes.addAll(AgentPorts.choose(names, AgentPorts.of(nodes)));
   }
 }

@@ -75,17 +75,12 @@ final class ClusterStart {
     return this;
   }
 
-  /// Starts the given agents, and waits until the cluster is ready.
-  ///
-  /// @throws CommandFailed if an agent exits, or the cluster is not ready in time. The other agents
-  ///   keep running, unless the user pressed Ctrl-C
-  ClusterFile start(List<RecordedNode> missing) throws CommandFailed, InterruptedException {
-    return start(missing, List.of());
-  }
-
-  /// Starts the given agents, and retries once with other ports if a new agent's port is taken.
+  /// Starts the given agents, and waits until the cluster is ready. Retries once with other ports
+  /// if a new agent's port is taken.
   ///
   /// @param added the nodes in `missing` that have never run. Only their ports may be changed.
+  /// @throws CommandFailed if an agent exits, or the cluster is not ready in time. The other agents
+  ///   keep running, unless the user pressed Ctrl-C
   ClusterFile start(List<RecordedNode> missing, List<RecordedNode> added)
       throws CommandFailed, InterruptedException {
     try {
@@ -133,7 +128,7 @@ final class ClusterStart {
       return false;
     }
     stopStarted();
-    gate.pass(() -> {}); // Throws after Ctrl-C.
+    gate.requireOpen();
     // Check again, because an agent that was still starting may have a port conflict too.
     List<String> conflicting = AgentPorts.withPortConflicts(cluster, added, dataDirectory);
     System.err.println("a new agent's port is in use: starting again with free ports…");
@@ -294,7 +289,7 @@ final class ClusterStart {
 
   /// Checks that no agent has exited, and that the user has not pressed Ctrl-C.
   private void requireRunning() throws CommandFailed {
-    gate.pass(() -> {}); // Throws after Ctrl-C.
+    gate.requireOpen();
     for (var each : started.entrySet()) {
       if (!each.getValue().isAlive()) {
         String why = exitReason(each.getKey());

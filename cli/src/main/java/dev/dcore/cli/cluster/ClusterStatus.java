@@ -18,6 +18,8 @@ import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.AgentStatus;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.monitoring.Alert;
+import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.remote.RemoteApi.Describe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +74,11 @@ record ClusterStatus(
       @Nullable String state,
       String address,
       @Nullable String admin) {}
+
+  /// Whether etcd or ZooKeeper accepts an agent's writes.
+  ///
+  /// @param problem the reason why writes fail, or null if they succeed
+  record CoordinatorStatus(String name, @Nullable String problem) {}
 
   ClusterStatus {
     cutOff = cutOff.stream().sorted(NaturalOrder.BY_NAME).toList();
@@ -176,7 +183,17 @@ record ClusterStatus(
   private static @Nullable CoordinatorStatus coordinator(List<AdminClient> running) {
     for (AdminClient agent : running) {
       try {
-        return CoordinatorStatus.fetch(agent, TIMEOUT).orElse(null);
+        String name =
+            Caller.of(agent.within(TIMEOUT))
+                .call(RemoteApi.COORDINATOR, Describe.UNCHECKED)
+                .coordinator();
+        if (!ClusterFile.isElsewhere(name)) {
+          return null;
+        }
+        // The agent itself waits for the servers for one timeout.
+        Caller patient = Caller.of(agent.within(TIMEOUT.multipliedBy(2)));
+        var check = patient.call(RemoteApi.COORDINATOR, new Describe(TIMEOUT)).check();
+        return new CoordinatorStatus(name, check == null ? null : check.problem());
       } catch (IOException _) {
         // Try the next agent.
       }
@@ -254,7 +271,9 @@ record ClusterStatus(
     StoreView replicated = store;
     json.put("store", replicated == null ? null : replicated.json());
     if (coordinator != null) {
-      json.put("coordinator", coordinator.json());
+      json.put(
+          "coordinator",
+          new JsonObject().with("name", coordinator.name()).with("problem", coordinator.problem()));
     }
     json.put("nodes", Json.tree(nodes));
     if (!rejections.isEmpty()) {

@@ -3,7 +3,6 @@ package dev.dcore.cli.cluster;
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
-import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.node.admin.AdminClient;
@@ -21,7 +20,6 @@ import java.util.List;
 /// encrypted traffic, they start sending it. Once all send it, they reject plaintext. Only then is
 /// the cluster recorded as protected, so an interrupted run resumes where it stopped.
 final class GradualProtection {
-  private static final int NOT_FOUND = 404;
 
   private final Path dataDirectory;
   private final StartGate gate;
@@ -59,15 +57,7 @@ final class GradualProtection {
           try {
             var _ = Caller.of(agent).call(SecurityApi.CERTIFICATES);
             return true;
-          } catch (AdminClient.Refused e) {
-            if (e.status() == NOT_FOUND) {
-              throw new CommandFailed(
-                  DataDirectory.inCommands(
-                      dataDirectory,
-                      node.name()
-                          + " runs an older release, which cannot be secured online: run "
-                          + "`dcore down` and `dcore up --secure --detach`"));
-            }
+          } catch (AdminClient.Refused _) {
             return false;
           }
         });

@@ -53,7 +53,7 @@ final class RollingRestart {
       updatedCluster =
           customize
               .apply(new ClusterStart(updatedCluster, dataDirectory, gate))
-              .start(List.of(node));
+              .start(List.of(node), List.of());
       awaitReady(node);
     }
     return updatedCluster;
@@ -88,7 +88,7 @@ final class RollingRestart {
           System.err.println("waiting for " + node.name() + ", because " + e.getMessage() + "…");
         }
       }
-      gate.pass(() -> {}); // Throws after Ctrl-C.
+      gate.requireOpen();
       Thread.sleep(POLL);
     }
   }

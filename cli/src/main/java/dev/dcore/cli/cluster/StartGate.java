@@ -16,10 +16,14 @@ final class StartGate {
 
   /// Runs the action, or throws if the gate is closed.
   synchronized void pass(Action action) throws CommandFailed {
+    requireOpen();
+    action.run();
+  }
+
+  synchronized void requireOpen() throws CommandFailed {
     if (closed) {
       throw new CommandFailed("interrupted while starting");
     }
-    action.run();
   }
 
   synchronized void close() {

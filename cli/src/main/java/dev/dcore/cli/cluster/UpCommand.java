@@ -222,7 +222,7 @@ public final class UpCommand extends AskingCommand {
       boolean applicationsChanged = !cluster.applications().equals(plan.cluster().applications());
       // A cluster is "guarded" if its agents use certificates.
       if (secure && !cluster.guarded()) {
-        if (plan.missing().size() < cluster.nodes().size()) {
+        if (plan.anyRunning()) {
           requireAllRunning(plan);
           ClusterFile updatedCluster = new GradualProtection(dataDirectory, gate).protect(cluster);
           updatedCluster.write(dataDirectory);
@@ -290,7 +290,7 @@ public final class UpCommand extends AskingCommand {
             cluster.applications(),
             cluster.nodes().size(),
             gate::isClosed);
-    gate.pass(() -> {}); // Throws after Ctrl-C.
+    gate.requireOpen();
     if (missing.reason().isEmpty()) {
       return;
     }
@@ -352,8 +352,7 @@ public final class UpCommand extends AskingCommand {
           "--election-timeout applies to a replicated store, and this cluster has none");
     }
     cluster = election == null ? cluster : cluster.withElectionMillis(election.toMillis());
-    if ((budget != null || kind != null || election != null)
-        && plan.missing().size() < cluster.nodes().size()) {
+    if ((budget != null || kind != null || election != null) && plan.anyRunning()) {
       cluster.write(dataDirectory);
       System.err.println(
           DataDirectory.inCommands(
@@ -383,11 +382,10 @@ public final class UpCommand extends AskingCommand {
 
   private static ClusterFile applyDnsPort(ClusterFile cluster, ClusterPlan plan, int port)
       throws CommandFailed {
-    if (plan.missing().size() < cluster.nodes().size()) {
-      throw new CommandFailed(
+    if (plan.anyRunning()) {
+      throw ClusterPlan.needsDown(
           "the running agents answer "
-              + (cluster.dns() == 0 ? "no DNS queries" : "DNS queries from port " + cluster.dns())
-              + ": to change that, run `dcore down` first");
+              + (cluster.dns() == 0 ? "no DNS queries" : "DNS queries from port " + cluster.dns()));
     }
     for (int each = port; each < port + cluster.nodes().size(); each++) {
       if (!FreePorts.isFree(each)) {
@@ -407,7 +405,7 @@ public final class UpCommand extends AskingCommand {
     if (wanted == null || wanted == cluster.sharedKeys()) {
       return cluster;
     }
-    if (plan.missing().size() < cluster.nodes().size()) {
+    if (plan.anyRunning()) {
       throw new CommandFailed(
           "--shared-keys cannot change while agents are running: run `dcore down` first");
     }
