@@ -16,7 +16,6 @@ import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.restore.StagedRestore;
 import dev.dcore.kernel.service.Question;
-import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.base.Fakes;
 import dev.dcore.node.base.Implementation;
@@ -110,16 +109,7 @@ public abstract class Node implements Dcore {
   @Override
   public abstract <T> JobQueue<T> queue(String name, Class<T> type);
 
-  /// Returns a page of job counts for the queues in the store that [#queue] uses, ordered by name.
-  ///
-  /// @param after the name to resume after, or empty for the first page
-  /// @hidden
-  @Internal
-  public CompletableFuture<QueueAnswer.Queues> queues(String after) {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Like [#queues], but returns all queues, and reads them from this node's replica.
+  /// Returns the job counts of all queues, as this node's replica has them.
   ///
   /// @hidden
   @Internal
@@ -131,15 +121,6 @@ public abstract class Node implements Dcore {
   /// topic that retains nothing, use [Messages#topic].
   @Override
   public abstract <T> KeptTopic<T> durableTopic(String name, Class<T> type);
-
-  /// Returns a page of the durable topics with their subscribers, ordered by name.
-  ///
-  /// @param after the name to resume after, or empty for the first page
-  /// @hidden
-  @Internal
-  public CompletableFuture<TopicAnswer.Topics> topics(String after) {
-    throw Fakes.notOverridden(this);
-  }
 
   /// Connects to a coordinator, and returns its handle for locks, elections and similar primitives.
   /// The handle of [Coordinators#gossip] provides only membership.

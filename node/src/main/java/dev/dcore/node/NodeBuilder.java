@@ -11,7 +11,6 @@ import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.base.Fakes;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,9 +84,7 @@ public abstract class NodeBuilder {
   /// Marks the node as lasting: its data directory outlasts any stop. [#expect] chooses such nodes
   /// first. [#start] throws `IllegalArgumentException` if the node is also temporary, or has no
   /// replica.
-  public NodeBuilder lasting() {
-    throw new UnsupportedOperationException("this builder cannot start lasting members");
-  }
+  public abstract NodeBuilder lasting();
 
   /// Marks the node as temporary, like an instance that the next deployment replaces. It never
   /// votes, and the cluster writes it off an hour after it has died or left.
@@ -99,16 +96,12 @@ public abstract class NodeBuilder {
   ///
   /// @param grace positive, and at most 24 hours; otherwise [#start] throws
   ///   `IllegalArgumentException`
-  public NodeBuilder temporary(Duration grace) {
-    throw new UnsupportedOperationException("this builder cannot start temporary members");
-  }
+  public abstract NodeBuilder temporary(Duration grace);
 
   /// Makes the node use the cluster's store through other members' replicas, which it finds by
   /// itself. It has the whole API except backups and checkpoints, and never votes, even with
   /// [#expect] or [#voters]. [#start] fails if the data directory holds a store.
-  public NodeBuilder withoutReplica() {
-    throw new UnsupportedOperationException("this builder cannot start members without a replica");
-  }
+  public abstract NodeBuilder withoutReplica();
 
   /// Sets the failure detector's probe intervals and timeouts, which must be the same on all
   /// members.
@@ -197,9 +190,7 @@ public abstract class NodeBuilder {
   ///
   /// With false, a node without a replicated store has a standalone store, which no other member
   /// sees.
-  public NodeBuilder sharedKeys(boolean value) {
-    throw Fakes.notOverridden(this);
-  }
+  public abstract NodeBuilder sharedKeys(boolean value);
 
   /// Sends trace events to this tracer instead of SLF4J (see [TraceLog]). The tracer is called on
   /// the node's event loop.
@@ -254,9 +245,7 @@ public abstract class NodeBuilder {
   ///
   /// @hidden
   @Internal
-  public NodeBuilder protection(Protection value) {
-    throw Fakes.notOverridden(this);
-  }
+  public abstract NodeBuilder protection(Protection value);
 
   /// Sets a token from `dcore join-token create`, which the node uses to get credentials from its
   /// seeds. The node needs one if it has no credentials, its certificate has expired, or the

@@ -4,6 +4,7 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.node.assembly.MemberNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class JobQueueTest {
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
       JobQueue<String> queue = node.queue("jobs", String.class);
       assertEquals("a", queue.take(1, PATIENCE, PATIENCE).get().getFirst().body());
-      assertEquals(1, node.queues("").get().queues().getFirst().taken());
+      assertEquals(1, MemberNode.of(node).queues("").get().queues().getFirst().taken());
     }
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.assembly.Parts;
 import dev.dcore.node.topics.TopicPort;
 import java.io.OutputStream;
@@ -54,7 +55,7 @@ class KeptTopicTest {
       assertTrue(topic.deleteSubscriber("r").get());
       assertFalse(topic.deleteSubscriber("r").get());
       assertTrue(topic.delete().get());
-      assertEquals(List.of(), node.topics("").get().topics());
+      assertEquals(List.of(), MemberNode.of(node).topics("").get().topics());
 
       NullPointerException none =
           assertThrows(NullPointerException.class, () -> topic.publish(null));

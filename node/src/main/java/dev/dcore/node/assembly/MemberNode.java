@@ -187,7 +187,7 @@ public final class MemberNode extends Node {
     return features.queues.queue(name, type);
   }
 
-  @Override
+  /// Returns a page of the queues' job counts, ordered by name.
   public CompletableFuture<QueueAnswer.Queues> queues(String after) {
     return features.queues.counts(after);
   }
@@ -202,7 +202,7 @@ public final class MemberNode extends Node {
     return features.topics.topic(name, type);
   }
 
-  @Override
+  /// Returns a page of the durable topics with their subscribers, ordered by name.
   public CompletableFuture<TopicAnswer.Topics> topics(String after) {
     return features.topics.list(after);
   }

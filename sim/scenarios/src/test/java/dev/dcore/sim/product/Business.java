@@ -9,6 +9,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.sim.product.Fleet.Role;
 import java.util.List;
 import java.util.Map;
@@ -86,10 +87,10 @@ final class Business implements Fleet.Programs {
     for (String prefix : MONTHLY_PREFIXES) {
       node.keyValues().bytes().deleteAll(Bytes.utf8(prefix), Integer.MAX_VALUE).get();
     }
-    for (var queue : node.queues("").get().queues()) {
+    for (var queue : MemberNode.of(node).queues("").get().queues()) {
       node.queue(queue.queue(), Integer.class).deleteAll().get();
     }
-    for (var topic : node.topics("").get().topics()) {
+    for (var topic : MemberNode.of(node).topics("").get().topics()) {
       node.durableTopic(topic.name(), Integer.class).delete().get();
     }
     for (var resource : node.resources().list()) {

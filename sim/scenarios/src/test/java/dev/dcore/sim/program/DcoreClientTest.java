@@ -16,6 +16,7 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Watch;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.topics.TopicFollower;
 import java.net.InetAddress;
@@ -154,7 +155,7 @@ final class DcoreClientTest {
               .subscribe("r", (body, _) -> listener.accept(body))) {
         assertEquals("a", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertEquals("b", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
-        while (one.node().topics("").get().topics().stream()
+        while (MemberNode.of(one.node()).topics("").get().topics().stream()
             .allMatch(each -> each.subscribers().isEmpty())) {
           Thread.sleep(1); // Until the subscriber has begun anew.
         }
@@ -172,7 +173,7 @@ final class DcoreClientTest {
       for (int i = 0; i < 20; i++) {
         idle.add(client.durableTopic("idle", String.class).subscribe("r" + i, (_, _) -> {}));
       }
-      while (one.node().topics("").get().topics().stream()
+      while (MemberNode.of(one.node()).topics("").get().topics().stream()
               .mapToInt(each -> each.subscribers().size())
               .sum()
           < 20) {
