@@ -27,21 +27,20 @@ import org.slf4j.LoggerFactory;
 /// elected. The command `dcore schedules` displays this record. A value that cannot be parsed is
 /// treated as absent.
 ///
-/// ## Compatibility with release 0.3
+/// ## Instances without an application name
 ///
-/// NAME normally starts with the application's name. Release 0.3 stores its tick under an
-/// [unqualified name][ScheduledName], without that prefix. This class copies each tick to the old
-/// key, so that the tick does not run again after a rollback to 0.3. It also skips any tick that an
-/// old instance has already run.
+/// NAME normally starts with the application's name. An instance without one stores its tick under
+/// an [unqualified name][ScheduledName]. This class copies each tick to that key, so that such an
+/// instance does not run the tick again. It also skips any tick that such an instance has run.
 ///
 /// Several applications can have the same unqualified name, and must not mistake each other's
-/// copies for runs of an old instance. A third key tells the two apart:
+/// copies for runs of such an instance. A third key tells the two apart:
 ///
 /// ```text
 /// dcore/scheduled-copy/UNQUALIFIED    COPY ORIGINAL
 /// ```
 ///
-/// COPY is the latest tick that was copied to the old key. ORIGINAL is the latest tick that
+/// COPY is the latest tick that was copied to the unqualified key. ORIGINAL is the latest tick that
 /// actually ran under the unqualified name.
 ///
 /// Nothing is copied if the access token has no permission for the unqualified name.
@@ -164,7 +163,8 @@ final class RunHistory {
       }
     }
     T result = dcore.get().keyValues().transact(keys -> change.apply(keys, false));
-    // The transaction succeeded without the old keys, so any denial above was caused by them.
+    // The transaction succeeded without the unqualified keys, so any denial above was caused by
+    // them.
     copyingEnabled = false;
     return result;
   }

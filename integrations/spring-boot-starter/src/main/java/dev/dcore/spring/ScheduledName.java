@@ -16,13 +16,13 @@ import org.springframework.core.KotlinDetector;
 
 /// The name of the election that decides which application instance runs an [OnOneInstance] method.
 ///
-/// The default name is `application/bean.method`. Up to release 0.7, an application without a name
-/// uses the *unqualified* name `bean.method`. During a rolling upgrade, old and new instances
+/// The default name is `application/bean.method`. An instance without an application name, which a
+/// rolling upgrade may meet, uses the *unqualified* name `bean.method`. The two kinds of instance
 /// therefore join different elections, and both winners could run the method at once.
 ///
-/// To prevent that, a new leader also acquires the old election's *vacancy lock*. While that lock
-/// is held, nobody can win the old election. The lock is shared, so applications with the same
-/// unqualified name do not block each other.
+/// To prevent that, a new leader also acquires the unqualified election's *vacancy lock*. While
+/// that lock is held, nobody can win the unqualified election. The lock is shared, so applications
+/// with the same unqualified name do not block each other.
 ///
 /// Invariant: the elections `text` and `unqualified` never have different leaders at the same time.
 /// The exception is an instance whose access token has no permission for the unqualified name, and
@@ -91,7 +91,8 @@ record ScheduledName(String text, String unqualified) {
       if (e.code() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
-      // This instance may not lock the old election, but it still needs a fencing token that is
+      // This instance may not lock the unqualified election, but it still needs a fencing token
+      // that is
       // higher than the previous leader's. The token of its own leadership may be too low, because
       // it was issued when this instance became a candidate. So lock an election that nobody uses
       // (`text` without the ELECTION prefix), only to obtain a new token.

@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 //
 // A scheduled Spring method has a standing leader. With a lock for each run, three instances would
 // run a fixed-rate method three times as often. Holding that lock for a minimum time helps only as
-// far as the clocks agree. The leader also holds a shared lock in the election that older releases
-// use for the method. That excludes old instances, whereas winning that election would exclude
+// far as the clocks agree. The leader also holds a shared lock in the election that instances
+// without an application name use. That excludes them, whereas winning that election would exclude
 // other applications too.
 //
 // A team's rights extend to the frameworks' keys. Moving those keys below the team's prefix would

@@ -38,10 +38,9 @@ import org.slf4j.LoggerFactory;
 /// leader of the store restarts its timer.
 ///
 /// Pointers exist because Java serialization can encode equal keys differently. Each key also has a
-/// [canonical form][Values#canonicalKey], but earlier releases do not look there. An entry is
-/// therefore stored under the form that its creator used. If that form is not canonical, a pointer
-/// under the canonical key leads to the entry, so that any equal key can find it. Earlier releases
-/// ignore pointers, which look like expired entries.
+/// [canonical form][Values#canonicalKey]. An entry is stored under the form that its creator used.
+/// If that form is not canonical, a pointer under the canonical key leads to the entry, so that any
+/// equal key can find it. A reader that knows no pointers takes them for expired entries.
 final class StoredMap {
   /// The time to live, and the expiry, of an entry that never expires.
   static final long FOREVER = Long.MAX_VALUE;
@@ -183,7 +182,7 @@ final class StoredMap {
   }
 
   /// Finds a key's entry. The caller's form of the key is tried before the canonical form, because
-  /// earlier releases may have stored a separate entry for each form.
+  /// a store may hold a separate entry for each form.
   private Slot find(Key key) throws DcoreException, InterruptedException {
     List<KvCompare> unchanged = new ArrayList<>();
     byte[] callersStoreKey = storeKey(key.encoded());

@@ -72,7 +72,7 @@ public final class AgentClient extends DcoreClient {
 
   /// Caches the agent's description of the cluster's coordinator. If it reports neither a shared
   /// store nor gossip, it is fetched again on each use, because the agents may since have been
-  /// upgraded.
+  /// restarted with one.
   private volatile RemoteApi.@Nullable Coordinator coordinator;
 
   private AgentClient(

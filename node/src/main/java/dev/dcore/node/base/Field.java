@@ -23,8 +23,8 @@ public @interface Field {
   /// The name in JSON, if it is not the component's.
   String name() default "";
 
-  /// The name that an earlier release gave the field. Writers send both names, and readers accept
-  /// either. Not supported for byte arrays.
+  /// A second name of the field, which the manual also shows. Writers send both names, and readers
+  /// accept either. Not supported for byte arrays.
   String alias() default "";
 
   /// Whether the nested record's fields are inlined into the enclosing object. If the record is
@@ -35,7 +35,7 @@ public @interface Field {
   /// false, empty or 0.
   boolean optional() default false;
 
-  /// The release that added the field. Older agents omit it, so it is read like an [#optional]
+  /// The release that added the field. An agent may omit it, so it is read like an [#optional]
   /// field.
   String since() default "";
 
