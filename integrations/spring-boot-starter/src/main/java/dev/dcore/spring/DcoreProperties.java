@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -111,7 +112,7 @@ public record DcoreProperties(
       if (value instanceof List<?> list) {
         value =
             list.stream()
-                .map(String::valueOf)
+                .map(element -> Objects.toString(element, ""))
                 .filter(element -> !StartProperties.unquoted(element).isEmpty())
                 .collect(Collectors.joining(","));
       }
