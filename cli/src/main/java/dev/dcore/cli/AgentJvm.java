@@ -18,7 +18,7 @@ final class AgentJvm {
   /// @param arguments the command-line arguments of `dcore`, starting with `agent`
   static void main(String[] arguments) {
     try {
-      flags(System.getenv(), Arguments.read(arguments)).forEach(System.out::println);
+      flags(System.getenv(), arguments).forEach(System.out::println);
     } catch (CommandFailed _) {
       // Print no flags. The agent will fail on the same setting and report the error.
     }

@@ -1,5 +1,7 @@
 package dev.dcore.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.agents.ClusterFile;
@@ -8,7 +10,6 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
@@ -25,14 +26,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -205,7 +204,7 @@ final class DumpCommand extends AskingCommand {
 
   private void add(ZipOutputStream zip, String name, String text) throws IOException {
     zip.putNextEntry(new ZipEntry(name));
-    zip.write(secrets.hide(text).getBytes(StandardCharsets.UTF_8));
+    zip.write(secrets.hide(text).getBytes(UTF_8));
     zip.closeEntry();
   }
 
@@ -214,10 +213,7 @@ final class DumpCommand extends AskingCommand {
     if (Files.isRegularFile(from)) {
       byte[] bytes = Files.readAllBytes(from);
       int begin = Math.max(0, bytes.length - TAIL_BYTES);
-      add(
-          zip,
-          folder + from.getFileName(),
-          TypedText.decode(Arrays.copyOfRange(bytes, begin, bytes.length)));
+      add(zip, folder + from.getFileName(), new String(bytes, begin, bytes.length - begin, UTF_8));
     }
   }
 
@@ -239,7 +235,7 @@ final class DumpCommand extends AskingCommand {
     ByteArrayOutputStream captured = new ByteArrayOutputStream();
     PrintStream out = System.out;
     PrintStream err = System.err;
-    try (PrintStream capture = new PrintStream(captured, true, StandardCharsets.UTF_8)) {
+    try (PrintStream capture = new PrintStream(captured, true, UTF_8)) {
       System.setOut(capture);
       System.setErr(capture);
       int exitCode = Main.execute(System.getenv(), words.toArray(String[]::new));
@@ -248,7 +244,7 @@ final class DumpCommand extends AskingCommand {
       System.setOut(out);
       System.setErr(err);
     }
-    return captured.toString(StandardCharsets.UTF_8);
+    return captured.toString(UTF_8);
   }
 
   private void addResponses(ZipOutputStream zip, AdminClient agent) throws IOException {
@@ -258,9 +254,9 @@ final class DumpCommand extends AskingCommand {
       try {
         agent.copy(route.getValue(), answer);
       } catch (IOException e) {
-        answer.writeBytes((e.getMessage() + "\n").getBytes(StandardCharsets.UTF_8));
+        answer.writeBytes((e.getMessage() + "\n").getBytes(UTF_8));
       }
-      add(zip, folder + route.getKey(), answer.toString(StandardCharsets.UTF_8));
+      add(zip, folder + route.getKey(), answer.toString(UTF_8));
     }
     add(zip, folder + "explain.json", explanations(Caller.of(agent)));
   }

@@ -14,6 +14,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.sim.base.UnsupportedJvm;
+import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,10 +51,10 @@ public final class Main extends HelpOption implements Runnable {
 
   private Main() {}
 
-  public static void main(String[] decoded) {
+  public static void main(String[] arguments) {
     int exitCode;
     try {
-      String[] arguments = Arguments.read(decoded);
+      requireUtf8(System.getProperty("sun.jnu.encoding", "UTF-8"), arguments);
       new AgentLogSettings(arguments, System.getenv()).install();
       exitCode = execute(System.getenv(), arguments);
     } catch (CommandFailed e) {
@@ -64,6 +65,29 @@ public final class Main extends HelpOption implements Runnable {
     // `System.exit` opens every jar in search of a logger, which takes a fifth of a command's time.
     if (exitCode != 0 || !exitsWhenMainReturns()) {
       System.exit(exitCode);
+    }
+  }
+
+  /// Rejects an argument that the JVM has not decoded as UTF-8. The JVM uses the locale's encoding,
+  /// and puts a replacement character where that fails.
+  static void requireUtf8(String encoding, String... arguments) throws CommandFailed {
+    // Windows hands over characters, not bytes, so its code page misreads nothing.
+    boolean asciiOnly = !encoding.equals("UTF-8") && File.separatorChar == '/';
+    for (int i = 0; i < arguments.length; i++) {
+      if (asciiOnly && arguments[i].chars().anyMatch(c -> c >= 0x80)) {
+        throw CommandFailed.usage(
+            "argument "
+                + (i + 1)
+                + " is not ASCII, and the locale's encoding is "
+                + encoding
+                + ": install a UTF-8 locale such as C.UTF-8");
+      }
+      if (arguments[i].indexOf('\uFFFD') >= 0) {
+        throw CommandFailed.usage(
+            "argument "
+                + (i + 1)
+                + " is not UTF-8: write a key as base64:DATA, and pass a value on the standard input");
+      }
     }
   }
 

@@ -30,8 +30,6 @@ final class OptionsFile {
   /// quote or comma.
   private static final Pattern LIST = Pattern.compile("\\[(?:[\"']|[^\\],]*,).*\\]");
 
-  private static final char REPLACEMENT = '\uFFFD';
-
   private OptionsFile() {}
 
   /// One option from the file.
@@ -45,7 +43,7 @@ final class OptionsFile {
   ///
   /// @throws CommandFailed if the file is unreadable or malformed
   static List<Line> read(Path file) throws CommandFailed {
-    String text = TypedText.decode(readBytes(file));
+    String text = text(file);
     if (text.chars().anyMatch(c -> Character.isISOControl(c) && !Character.isWhitespace(c))) {
       throw CommandFailed.usage(file + " is not a text file: write one option per line");
     }
@@ -75,7 +73,7 @@ final class OptionsFile {
     return file + ", line " + number;
   }
 
-  private static byte[] readBytes(Path file) throws CommandFailed {
+  private static String text(Path file) throws CommandFailed {
     if (!Files.exists(file)) {
       throw CommandFailed.usage("the options file " + file + " does not exist");
     }
@@ -84,12 +82,14 @@ final class OptionsFile {
       throw CommandFailed.usage(file + " is not a regular file: name a file with options");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] readBytes = in.readNBytes(BYTES_MAX + 1);
-      if (readBytes.length > BYTES_MAX) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX) {
         throw CommandFailed.usage(
             file + " is larger than " + (BYTES_MAX >> 10) + " KiB: name a file with options");
       }
-      return readBytes;
+      return TypedText.decode(bytes, 1);
+    } catch (TypedText.NotUtf8 e) {
+      throw CommandFailed.usage(file + ": " + e.getMessage());
     } catch (IOException _) {
       throw CommandFailed.usage(
           "the options file " + file + " cannot be read: check its permissions");
@@ -103,10 +103,6 @@ final class OptionsFile {
     }
     String rest = line.substring(name.end());
     String value = value(rest, location);
-    if (value.indexOf(REPLACEMENT) >= 0) {
-      throw CommandFailed.usage(
-          location + ": '" + value + "' is not UTF-8: save the file as UTF-8");
-    }
     String option = "--" + name.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
     boolean nameOnly = name.group(2) == null && (rest.isEmpty() || rest.charAt(0) == '#');
     return new Line(number, option, nameOnly ? null : value);

@@ -1,7 +1,8 @@
 package dev.dcore.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dcore.io.identity.Credentials;
-import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.security.CertificateHosts;
 import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
@@ -22,9 +23,9 @@ final class Secrets {
   /// Minimum length of a secret. Redacting a shorter word would also hide much unrelated text.
   private static final int CHARS_MIN = 6;
 
-  /// Splits a file into secret words. It matches whitespace, and also the BEGIN and END lines of
-  /// PEM files, which are not secret.
-  private static final Pattern SEPARATOR = Pattern.compile("\\s+|-----[A-Z ]+-----");
+  /// Splits a file into secret words. It matches whitespace, a byte order mark, and also the BEGIN
+  /// and END lines of PEM files, which are not secret.
+  private static final Pattern SEPARATOR = Pattern.compile("[\\s\\uFEFF]+|-----[A-Z ]+-----");
 
   /// Patterns that recognize a secret by its form, even if it is not in any local file. The first
   /// group of each pattern is a prefix that is not redacted.
@@ -64,7 +65,7 @@ final class Secrets {
     } else if (Files.exists(file)
         && !file.endsWith(Path.of(Credentials.DIRECTORY, IssuedNames.FILE))
         && !file.endsWith(Path.of(Credentials.DIRECTORY, CertificateHosts.FILE))) {
-      add(TypedText.decode(Files.readAllBytes(file)));
+      add(new String(Files.readAllBytes(file), UTF_8));
     }
   }
 

@@ -32,9 +32,7 @@ class AgentSettingsIT {
         quiet
         """;
     Files.writeString(
-        folder.resolve("n1.conf"),
-        '\uFEFF' + text.replace("\n", "\r\n"),
-        StandardCharsets.UTF_16LE);
+        folder.resolve("n1.conf"), '\uFEFF' + text.replace("\n", "\r\n"), StandardCharsets.UTF_8);
     Map<String, String> variables = Map.of("DCORE_NAME", "n1", "DCORE_TAG", "a=1\nb=2,3");
     Dcore dcore = new Dcore(directory, variables);
     Dcore.Running agent = dcore.start("agent", "--config", "conf/n1.conf");

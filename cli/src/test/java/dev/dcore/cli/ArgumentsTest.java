@@ -1,33 +1,31 @@
 package dev.dcore.cli;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.command.CommandFailed;
-import java.nio.charset.StandardCharsets;
+import dev.dcore.kernel.testing.Needs;
 import org.junit.jupiter.api.Test;
 
 class ArgumentsTest {
   @Test
-  void theJvmsOwnArgumentsAreSkipped() throws Exception {
-    byte[] line = "java\0-cp\0x\0kv\0get\0имя\0\0".getBytes(StandardCharsets.UTF_8);
-    assertArrayEquals(new String[] {"kv", "get", "имя", ""}, Arguments.ofCommandLine(line, 4));
+  void invalidUtf8IsRefused() throws Exception {
+    Main.requireUtf8("UTF-8", "put", "имя");
+    assertRefused("argument 2 is not UTF-8: write a key as base64:", "UTF-8", "a\uFFFD");
   }
 
   @Test
-  void withoutRawBytesAReplacementCharacterIsRefused() throws Exception {
-    assertArrayEquals(new String[] {"имя"}, Arguments.ofJvm(new String[] {"имя"}));
-    assertThrows(CommandFailed.class, () -> Arguments.ofJvm(new String[] {"put", "a\uFFFD"}));
+  @Needs("posix")
+  void inAnotherLocaleOnlyAsciiIsAccepted() throws Exception {
+    Main.requireUtf8("ISO-8859-1", "put", "name");
+    assertRefused("argument 2 is not ASCII, and the locale's", "ISO-8859-1", "kÃ¤se");
   }
 
-  @Test
-  void invalidUtf8IsRefused() {
-    byte[] line = "java\0put\0\u00ff\0".getBytes(StandardCharsets.ISO_8859_1);
+  private static void assertRefused(String reason, String encoding, String argument) {
     CommandFailed refused =
-        assertThrows(CommandFailed.class, () -> Arguments.ofCommandLine(line, 2));
+        assertThrows(CommandFailed.class, () -> Main.requireUtf8(encoding, "put", argument));
     assertEquals(2, refused.exitCode());
-    assertTrue(String.valueOf(refused.getMessage()).contains("base64:"), refused::getMessage);
+    assertTrue(String.valueOf(refused.getMessage()).startsWith(reason), refused::getMessage);
   }
 }

@@ -141,21 +141,24 @@ class QueueCommandsTest {
   }
 
   @Test
-  void aSavedListGivesItsJobsInEveryEncodingOrIsRefused() throws Exception {
+  void aSavedListGivesItsJobsInUtf8OrIsRefused() throws Exception {
     String json = "{\n  \"to\": [\"}\\\"\",\n 2]\n}";
     String list = "\uFEFFkäse.jpg\r\n\r\n [WARN] {\r\n" + json + "\n \n";
-    for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-      assertEquals("added 3 jobs\n", putAll(list.getBytes(charset)).succeeded().out());
-      List<String> bodies = new ArrayList<>();
-      for (JsonObject job :
-          JsonObject.parse(succeeds("take", "saved", "--max", "9", "--time", "1h", "--json"))
-              .list("jobs")) {
-        bodies.add(job.exact("body"));
+    assertEquals("added 3 jobs\n", putAll(list.getBytes(UTF_8)).succeeded().out());
+    List<String> bodies = new ArrayList<>();
+    for (JsonObject job :
+        JsonObject.parse(succeeds("take", "saved", "--max", "9", "--time", "1h", "--json"))
+            .list("jobs")) {
+      bodies.add(job.exact("body"));
+    }
+    assertEquals(List.of("\"käse.jpg\"", "\" [WARN] {\"", json), bodies);
+    for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+      for (String text : List.of(list, "a.jpg\r\nb.jpg")) {
+        putAll(text.getBytes(charset)).is(1, "added 0 jobs, and then: line 1 is not UTF-8 text");
       }
-      assertEquals(List.of("\"käse.jpg\"", "\" [WARN] {\"", json), bodies);
     }
     putAll("\nkäse.jpg".getBytes(ISO_8859_1))
-        .is(1, "added 0 jobs, and then: line 2: this line is not in UTF-8");
+        .is(1, "added 0 jobs, and then: line 2 is not UTF-8 text");
     putAll("[\n1 2\n]".getBytes(UTF_8)).is(1, "lines 1 to 3 begin as JSON");
   }
 

@@ -55,14 +55,10 @@ class SettingsTest {
   }
 
   @Test
-  void commonEncodingsAndLineEndingsAreAccepted() throws Exception {
+  void aByteOrderMarkAndWindowsLineEndingsAreAccepted() throws Exception {
     String text = "# Löwe\r\nname = a b \r\ndata-dir = n1";
-    for (Charset charset : List.of(UTF_8, ISO_8859_1, UTF_16LE, UTF_16BE)) {
-      agent(file(text, charset)).is(2, "line 2" + REFUSED);
-      if (!charset.equals(ISO_8859_1)) {
-        agent(file('\uFEFF' + text, charset)).is(2, "line 2" + REFUSED);
-      }
-    }
+    agent(file(text)).is(2, "line 2" + REFUSED);
+    agent(file('\uFEFF' + text)).is(2, "line 2" + REFUSED);
   }
 
   @ParameterizedTest
@@ -95,9 +91,11 @@ class SettingsTest {
   }
 
   @Test
-  void aValueWithInvalidUtf8IsRefused() throws Exception {
-    agent(file("data-dir = Löwe", ISO_8859_1)).is(2, "line 1: ");
-    agent(file("name = n1\0\1\2")).is(2, "is not a text file");
+  void aFileThatIsNotUtf8TextIsRefused() throws Exception {
+    for (Charset charset : List.of(ISO_8859_1, UTF_16LE, UTF_16BE)) {
+      agent(file("data-dir = Löwe", charset)).is(2, "n1.conf: line 1 is not UTF-8 text");
+    }
+    agent(file("name = n1\1\2")).is(2, "is not a text file");
   }
 
   @Test
@@ -167,7 +165,7 @@ class SettingsTest {
       text.append(oneOf(draw, "\n", "\r\n"));
     }
     Path file = Files.createTempFile(directory, "options", ".conf");
-    Files.write(file, text.toString().getBytes(draw.chance(0.5) ? UTF_8 : UTF_16LE));
+    Files.writeString(file, oneOf(draw, "", "\uFEFF") + text);
     assertEquals(written, OptionsFile.read(file), text::toString);
   }
 

@@ -1,7 +1,6 @@
 package dev.dcore.cli;
 
 import static dev.dcore.cli.SimCommandTest.sim;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,7 +40,7 @@ final class SimCampaignTest {
     String one = run("--runs=6 --shard=1/2").out();
     String two = run("--runs=6 --shard=2/2").out();
     Files.writeString(directory.resolve("one"), one);
-    Files.writeString(directory.resolve("two"), two.replace("\n", "\r\n"), UTF_16);
+    Files.writeString(directory.resolve("two"), "\uFEFF" + two.replace("\n", "\r\n"));
     Files.writeString(directory.resolve("both"), two + one);
     Files.writeString(directory.resolve("cut"), two.substring(0, two.length() / 2));
     Files.writeString(directory.resolve("empty"), "");

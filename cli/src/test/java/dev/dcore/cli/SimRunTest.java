@@ -67,8 +67,8 @@ final class SimRunTest {
   }
 
   @Test
-  void aFileInUtf16IsRead() throws IOException {
-    Files.writeString(file, Files.readString(file), StandardCharsets.UTF_16);
+  void aByteOrderMarkDoesNoHarm() throws IOException {
+    Files.writeString(file, "\uFEFF" + Files.readString(file));
 
     assertEquals(0, run("--runs=1").exitCode());
   }
@@ -78,7 +78,7 @@ final class SimRunTest {
     Files.writeString(
         file, "\n// caf\u00e9\n" + Files.readString(file), StandardCharsets.ISO_8859_1);
 
-    assertSays("Lease.java:2: this line is not in UTF-8", run("--runs=1"));
+    assertSays("Lease.java: line 2 is not UTF-8 text", run("--runs=1"));
   }
 
   @Test

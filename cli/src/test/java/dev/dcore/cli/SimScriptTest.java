@@ -60,7 +60,7 @@ final class SimScriptTest {
   void aLineInAnOldEncodingAndAnEndlessTimeAreRefused() throws IOException {
     Files.writeString(Path.of(file), STORY + "put n1 k caf\u00e9\n", StandardCharsets.ISO_8859_1);
     String said = sim("script", file).err();
-    assertTrue(said.contains("story.txt:8: this line is not in UTF-8"), said);
+    assertTrue(said.contains("story.txt: line 8 is not UTF-8 text"), said);
 
     Files.writeString(Path.of(file), STORY + "pass 9999999999h\n");
     said = sim("script", file).err();

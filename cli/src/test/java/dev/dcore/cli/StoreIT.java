@@ -40,7 +40,10 @@ class StoreIT {
     Dcore plain = new Dcore(directory, Map.of("LC_ALL", "C"));
     plain.run("kv", "put", "имя", "Грета", "--agent", "n1").succeeded();
     plain.run("kv", "put", "год", "2", "--agent", "n1").succeeded();
-    for (Dcore each : List.of(plain, new Dcore(directory, Map.of("LC_ALL", "C.UTF-8")))) {
+    // ssh passes on the names of locales that the server lacks.
+    Dcore remote =
+        new Dcore(directory, Map.of("LC_ALL", "", "LANG", "C.UTF-8", "LC_TIME", "xx_YY.UTF-8"));
+    for (Dcore each : List.of(plain, remote, new Dcore(directory, Map.of("LC_ALL", "C.UTF-8")))) {
       assertEquals(
           "Грета", each.run("kv", "get", "имя", "--agent", "n1").succeeded().out().strip());
       String listed = each.run("kv", "list", "--json", "--agent", "n1").succeeded().out();

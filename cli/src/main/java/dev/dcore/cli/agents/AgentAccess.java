@@ -2,6 +2,7 @@ package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.identity.Credentials;
+import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
@@ -86,6 +87,8 @@ final class AgentAccess {
         return token;
       }
       throw noToken(file);
+    } catch (TypedText.NotUtf8 e) {
+      throw new CommandFailed(file + ": " + e.getMessage(), e);
     } catch (IOException e) {
       throw new CommandFailed(
           "the token file " + file + " cannot be read: run as the user who started the agent", e);

@@ -10,7 +10,6 @@ import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -137,7 +136,7 @@ public record ClusterFile(
     requireOwn(dataDirectory);
     Path file = dataDirectory.resolve(NAME);
     try {
-      return Optional.of(parse(TypedText.decode(Files.readAllBytes(file))));
+      return Optional.of(parse(TypedText.read(file)));
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {

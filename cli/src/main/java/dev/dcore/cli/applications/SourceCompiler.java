@@ -5,7 +5,6 @@ import dev.dcore.kernel.base.TypedText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,8 +62,8 @@ public final class SourceCompiler {
   }
 
   /// Returns the root of the source tree, judging by the file's package.
-  private static Path root(Path source) throws IOException {
-    Matcher declared = PACKAGE.matcher(TypedText.decode(Files.readAllBytes(source)));
+  private static Path root(Path source) throws IOException, CommandFailed {
+    Matcher declared = PACKAGE.matcher(read(source).getCharContent(false));
     Path directory = source.toAbsolutePath().normalize().resolveSibling("");
     String path = declared.find() ? declared.group(1).replace('.', '/') : "";
     return !path.isEmpty() && directory.endsWith(path)
@@ -102,13 +101,14 @@ public final class SourceCompiler {
     }
   }
 
-  /// Reads and decodes a source file. The compiler is not left to do this, because it accepts
-  /// neither UTF-16 nor a byte-order mark.
+  /// Reads a source file. The compiler is not left to do this, because it rejects a byte order
+  /// mark.
   private static JavaFileObject read(Path source) throws IOException, CommandFailed {
-    String text = TypedText.decode(Files.readAllBytes(source));
-    int invalidLine = TypedText.firstSpoiltLine(text);
-    if (invalidLine > 0) {
-      throw new CommandFailed(source.getFileName() + ":" + invalidLine + ": " + TypedText.SPOILT);
+    String text;
+    try {
+      text = TypedText.read(source);
+    } catch (TypedText.NotUtf8 e) {
+      throw new CommandFailed(source.getFileName() + ": " + e.getMessage(), e);
     }
     return new SimpleJavaFileObject(source.toUri(), JavaFileObject.Kind.SOURCE) {
       @Override

@@ -382,8 +382,10 @@ public final class AgentCommand implements Callable<Integer> {
       return needsNoToken;
     }
     try {
-      builder.joinToken(TypedText.decode(Files.readAllBytes(token)));
+      builder.joinToken(TypedText.read(token));
       return true;
+    } catch (TypedText.NotUtf8 e) {
+      throw new CommandFailed(token + ": " + e.getMessage(), e);
     } catch (IOException e) {
       throw new CommandFailed("the token file " + token + " cannot be read", e);
     }

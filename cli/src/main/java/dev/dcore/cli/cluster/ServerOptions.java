@@ -4,7 +4,6 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +84,9 @@ final class ServerOptions {
 
   private static String readPassword(Path file) throws CommandFailed {
     try {
-      return TypedText.word(TypedText.decode(Files.readAllBytes(file)));
+      return TypedText.word(TypedText.read(file));
+    } catch (TypedText.NotUtf8 e) {
+      throw new CommandFailed(file + ": " + e.getMessage(), e);
     } catch (IOException e) {
       throw new CommandFailed("the password file " + file + " cannot be read", e);
     }

@@ -1,16 +1,13 @@
 package dev.dcore.cli.queue;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.base.TypedText;
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Splits the standard input of `dcore queue put` into jobs: one per non-blank line, or per
@@ -22,28 +19,18 @@ final class JobInput {
   private static final int JSON_CHARS_MAX = 512 << 10;
 
   private final BufferedReader lines;
-  private final boolean utf8;
   private int lineNumber;
 
-  /// Creates a reader for input in UTF-8 or UTF-16. The encoding is detected from the first two
-  /// bytes.
-  ///
-  /// @param input the stream to split into jobs
-  JobInput(InputStream input) throws IOException {
-    BufferedInputStream bytes = new BufferedInputStream(input);
-    bytes.mark(2);
-    Charset charset = TypedText.charset(bytes.readNBytes(2));
-    bytes.reset();
-    this.utf8 = charset.equals(StandardCharsets.UTF_8);
-    // Read UTF-8 input as raw bytes (ISO 8859-1) and decode each line later, so that a decoding
-    // error has the right line number.
-    Charset readerCharset = utf8 ? StandardCharsets.ISO_8859_1 : charset;
-    this.lines = new BufferedReader(new InputStreamReader(bytes, readerCharset.newDecoder()));
+  JobInput(InputStream input) {
+    // ISO 8859-1 keeps the bytes as they are. Each line is decoded later, so that all jobs before
+    // an
+    // invalid line are returned, and the error has the right line number.
+    this.lines = new BufferedReader(new InputStreamReader(input, ISO_8859_1));
   }
 
   /// Returns the next job, or null at the end of the input.
   ///
-  /// @throws IOException if the input is not text, or contains malformed JSON
+  /// @throws IOException if the input is not UTF-8 text, or contains malformed JSON
   @Nullable String next() throws IOException {
     for (String line = line(); line != null; line = line()) {
       if (!TypedText.word(line).isEmpty()) {
@@ -55,17 +42,8 @@ final class JobInput {
 
   private @Nullable String line() throws IOException {
     lineNumber++;
-    try {
-      String line = lines.readLine();
-      if (line != null && utf8) {
-        ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(line);
-        line = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-      }
-      // Strip a byte order mark from any line, because the input may be several concatenated files.
-      return line != null && line.startsWith("\uFEFF") ? line.substring(1) : line;
-    } catch (CharacterCodingException e) {
-      throw new IOException("line " + lineNumber + ": " + TypedText.SPOILT, e);
-    }
+    String line = lines.readLine();
+    return line == null ? null : TypedText.decode(line.getBytes(ISO_8859_1), lineNumber);
   }
 
   /// Returns whether the line starts a JSON object or array that continues on the next line. This

@@ -38,7 +38,7 @@ public final class SimulatedPostgres {
   /// Adds a script that prepares the database. `psql` runs the scripts in order, with superuser
   /// rights. Each simulation run starts with its own copy of the prepared database.
   ///
-  /// @param path the path of a UTF-8 or UTF-16 file on the real file system
+  /// @param path the path of a UTF-8 file on the real file system
   /// @throws IllegalArgumentException if the file cannot be read, or is not text
   /// @throws IllegalStateException if called after [#start]
   public SimulatedPostgres script(String path) {

@@ -1,6 +1,5 @@
 package dev.dcore.postgres;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({"linux", "postgresql", "gcc", "libc6-dev"})
 final class ScriptsTest {
   @Test
-  void aDumpFromPowerShellIsRestored(@TempDir Path directory) throws IOException {
+  void aDumpFromWindowsIsRestored(@TempDir Path directory) throws IOException {
     String dump =
         """
         \uFEFFSELECT pg_catalog.set_config('search_path', '', false);
@@ -30,8 +29,7 @@ final class ScriptsTest {
         Zürich
         \\.
         """;
-    Path file =
-        Files.writeString(directory.resolve("dump.sql"), dump.replace("\n", "\r\n"), UTF_16LE);
+    Path file = Files.writeString(directory.resolve("dump.sql"), dump.replace("\n", "\r\n"));
     Simulated.run(
         1,
         () -> {

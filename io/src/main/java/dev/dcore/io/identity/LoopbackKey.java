@@ -1,5 +1,7 @@
 package dev.dcore.io.identity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.identity.Keyring;
@@ -85,7 +87,7 @@ public final class LoopbackKey {
       }
       PrivateFiles.requireOwn(file);
       PrivateFiles.tighten(directory);
-      return Pem.text(file);
+      return new String(Files.readAllBytes(file), UTF_8);
     } catch (IOException e) {
       LoggerFactory.getLogger(LoopbackKey.class).debug("{} cannot be used", file, e);
       return null;

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
@@ -20,6 +19,8 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
@@ -31,6 +32,8 @@ final class Pem {
   private static final int LINE_LENGTH = 64;
   private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
   private static final String END = "-----END CERTIFICATE-----";
+  private static final Pattern CERTIFICATE =
+      Pattern.compile(BEGIN + ".*?(" + END + "|\\z)", Pattern.DOTALL);
 
   private static final String BEGIN_KEY = "-----BEGIN PRIVATE KEY-----";
   private static final String END_KEY = "-----END PRIVATE KEY-----";
@@ -54,25 +57,21 @@ final class Pem {
   }
 
   static List<X509Certificate> certificates(String text) throws IOException {
-    List<X509Certificate> found = new ArrayList<>();
-    int at = text.indexOf(BEGIN);
-    while (at >= 0) {
-      int end = text.indexOf(END, at);
-      if (end < 0) {
-        throw new IOException("a certificate is truncated");
-      }
-      found.add(certificate(text.substring(at, end) + END));
-      at = text.indexOf(BEGIN, end);
+    // The JDK rejects blocks of other kinds, such as a key in the same file.
+    List<String> blocks = CERTIFICATE.matcher(text).results().map(MatchResult::group).toList();
+    if (!blocks.isEmpty() && !blocks.getLast().endsWith(END)) {
+      throw new IOException("a certificate is truncated");
     }
-    return found;
-  }
-
-  private static X509Certificate certificate(String text) throws IOException {
     try {
-      byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-      return (X509Certificate)
+      byte[] bytes = String.join("\n", blocks).getBytes(StandardCharsets.US_ASCII);
+      var found =
           CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(bytes));
+              .generateCertificates(new ByteArrayInputStream(bytes));
+      // The JDK can take a damaged block for the end of the input.
+      if (found.size() < blocks.size()) {
+        throw new IOException("a certificate is damaged");
+      }
+      return found.stream().map(X509Certificate.class::cast).toList();
     } catch (CertificateException e) {
       throw new IOException("a certificate is damaged", e);
     }
@@ -158,13 +157,13 @@ final class Pem {
     };
   }
 
-  static String text(Path file) throws IOException {
+  private static String text(Path file) throws IOException {
     try {
-      return TypedText.decode(Files.readAllBytes(file));
+      return TypedText.read(file);
     } catch (AccessDeniedException e) {
       throw new IOException("this user may not read " + file, e);
     } catch (IOException e) {
-      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+      throw new IOException(file + " cannot be read as PEM: " + e.getMessage(), e);
     }
   }
 

@@ -10,7 +10,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Secrets;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,16 +74,12 @@ final class CredentialsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\r\n", "UTF-8", "UTF-16LE", "UTF-16BE"})
-  void filesOfWindowsAreRead(String form) throws IOException {
+  @ValueSource(strings = {"", "\uFEFF"})
+  void filesOfWindowsAreRead(String mark) throws IOException {
     CertificateFiles.write(directory, "ec.crt", "ec-sec1.key");
     for (String name : List.of("tls.crt", "tls.key", "ca.crt")) {
       String text = Files.readString(directory.resolve(name)).replace("\n", "\r\n");
-      byte[] bytes =
-          form.isBlank()
-              ? text.getBytes(StandardCharsets.US_ASCII)
-              : ("\uFEFF" + text).getBytes(Charset.forName(form));
-      Files.write(directory.resolve(name), bytes);
+      Files.writeString(directory.resolve(name), mark + text);
     }
 
     assertEquals("ec", Credentials.load(directory).node().name());
@@ -123,6 +118,31 @@ final class CredentialsTest {
     Files.delete(file);
     Files.writeString(file, before);
     assertEquals(node, Credentials.load(own).node());
+  }
+
+  @Test
+  void aFileInUtf16IsNamed() throws IOException {
+    CertificateFiles.write(directory, "ec.crt", "ec-sec1.key");
+    Path file = directory.resolve("ca.crt");
+    Files.writeString(file, Files.readString(file), StandardCharsets.UTF_16);
+
+    assertRefused("ca.crt cannot be read as PEM: line 1 is not UTF-8 text");
+  }
+
+  @Test
+  void otherBlocksAreSkippedButADamagedCertificateIsNot() throws IOException {
+    CertificateFiles.write(directory, "ec.crt", "ec-sec1.key");
+    Path file = directory.resolve("tls.crt");
+    String chain = Files.readString(file);
+    String key = Files.readString(directory.resolve("tls.key"));
+
+    Files.writeString(file, "subject=Zürich\n" + key + chain + key);
+    assertEquals("ec", Credentials.load(directory).node().name());
+    String cut = chain.substring(0, chain.indexOf("-----BEGIN") + 200);
+    Files.writeString(file, chain + cut + "\n" + chain);
+    assertRefused("tls.crt: a certificate is damaged");
+    Files.writeString(file, chain + cut);
+    assertRefused("tls.crt: a certificate is truncated");
   }
 
   /// Each file is truncated, then emptied, then deleted.

@@ -69,20 +69,20 @@ final class SeedWatchTest {
         SeedWatch.poll(inFile(file), NAMES));
   }
 
-  /// Covers a UTF-8 byte order mark, a Latin-1 comment and CRLF line endings, and then UTF-16.
+  /// Covers a byte order mark and CRLF line endings, and then UTF-16, which is refused.
   @Test
   void aFileIsReadAsEditorsSaveIt() throws IOException {
     Path file = directory.resolve("seeds");
-    Files.write(
-        file,
-        "\u00ef\u00bb\u00bf10.0.0.5:7000\r\n\r\n# M\u00fcller\r\none.test:7002\r\n"
-            .getBytes(StandardCharsets.ISO_8859_1));
+    Files.writeString(file, "\uFEFF10.0.0.5:7000\r\n\r\n# M\u00fcller\r\none.test:7002\r\n");
     SeedWatch.Found both =
         new SeedWatch.Found(
             List.of(new Address("10.0.0.5", 7000), new Address("10.0.0.2", 7002)), "");
     assertEquals(both, SeedWatch.poll(inFile(file), NAMES));
     Files.writeString(file, "10.0.0.5:7000\r\none.test:7002", StandardCharsets.UTF_16);
-    assertEquals(both, SeedWatch.poll(inFile(file), NAMES));
+    String why = " cannot be read: line 1 is not UTF-8 text: save the file as UTF-8";
+    assertEquals(
+        new SeedWatch.Found(List.of(), "the seed file " + file + why),
+        SeedWatch.poll(inFile(file), NAMES));
   }
 
   @Test

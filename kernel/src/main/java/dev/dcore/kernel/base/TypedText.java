@@ -1,50 +1,49 @@
 package dev.dcore.kernel.base;
 
 import dev.dcore.kernel.annotations.Internal;
-import java.nio.charset.Charset;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
-/// Decodes text that users have typed, and tolerates what their editors and shells produce: UTF-8
-/// or UTF-16, byte order marks, surrounding spaces and Windows line endings.
+/// Reads text that users have typed. It must be UTF-8, and may begin with a byte order mark.
 @Internal
 public final class TypedText {
-  /// The error message for a *spoilt* line, which is a line with bytes that cannot be decoded. See
-  /// [#firstSpoiltLine].
-  public static final String SPOILT = "this line is not in UTF-8: save the file as UTF-8";
-
-  private static final char REPLACEMENT = '\uFFFD';
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   private TypedText() {}
 
-  /// Decodes a whole file. An invalid byte becomes a replacement character, and does not affect the
-  /// rest.
-  public static String decode(byte[] bytes) {
-    // Remove every byte order mark, because concatenated files also have them in the middle.
-    return new String(bytes, charset(bytes)).replace(String.valueOf(BYTE_ORDER_MARK), "");
+  /// Some bytes are not UTF-8 text. The message names the line, and the caller adds the file.
+  public static final class NotUtf8 extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private NotUtf8(long line) {
+      super("line " + line + " is not UTF-8 text: save the file as UTF-8");
+    }
   }
 
-  /// Returns the 1-based number of the first line in which [#decode] replaced an invalid byte, or 0
-  /// if there is none.
-  public static int firstSpoiltLine(String text) {
-    return (int) text.substring(0, text.indexOf(REPLACEMENT) + 1).lines().count();
+  /// Reads a whole file, as [#decode] does.
+  public static String read(Path file) throws IOException {
+    return decode(Files.readAllBytes(file), 1);
   }
 
-  /// Detects the charset of a text. UTF-16 is recognised by its byte order mark, or by the zero
-  /// byte in each ASCII character.
+  /// Decodes UTF-8. A zero byte is rejected too, or UTF-16 without a byte order mark would pass.
   ///
-  /// @param bytes the encoded text. Only the first two bytes are examined.
-  public static Charset charset(byte[] bytes) {
-    // For a shorter text, use a byte value that matches neither UTF-16 check.
-    int first = bytes.length < 2 ? 1 : bytes[0];
-    int second = bytes.length < 2 ? 1 : bytes[1];
-    if (second == 0 || (first == (byte) 0xFF && second == (byte) 0xFE)) {
-      return StandardCharsets.UTF_16LE;
+  /// @param firstLine the number of the line with which the bytes begin
+  public static String decode(byte[] bytes, int firstLine) throws NotUtf8 {
+    CharBuffer chars = CharBuffer.allocate(bytes.length);
+    boolean malformed =
+        StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
+    String text = chars.flip().toString();
+    int zero = text.indexOf(0);
+    if (malformed || zero >= 0) {
+      String valid = zero < 0 ? text : text.substring(0, zero);
+      throw new NotUtf8(firstLine + valid.chars().filter(c -> c == '\n').count());
     }
-    if (first == 0 || (first == (byte) 0xFE && second == (byte) 0xFF)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return StandardCharsets.UTF_8;
+    // Any line may begin with a byte order mark, because files can be concatenated.
+    return text.replaceAll("(?m)^" + BYTE_ORDER_MARK, "");
   }
 
   /// Strips whitespace, non-breaking spaces and byte order marks from both ends.

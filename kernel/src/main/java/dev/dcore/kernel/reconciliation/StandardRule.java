@@ -1,5 +1,7 @@
 package dev.dcore.kernel.reconciliation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
@@ -108,7 +110,7 @@ public enum StandardRule implements Rule {
   }
 
   private static BigDecimal number(String member, byte[] value) throws Unmergeable {
-    String text = TypedText.word(TypedText.decode(value));
+    String text = TypedText.word(new String(value, UTF_8));
     try {
       BigDecimal number = text.length() <= DIGITS_MAX ? new BigDecimal(text) : null;
       if (number != null && Math.abs((long) number.scale()) <= DIGITS_MAX) {

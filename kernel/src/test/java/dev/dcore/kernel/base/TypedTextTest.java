@@ -1,6 +1,7 @@
 package dev.dcore.kernel.base;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -9,21 +10,26 @@ class TypedTextTest {
   private static final String TEXT = "# Größe\r\n10.0.0.5:7000\r\n";
 
   @Test
-  void allEditorEncodingsDecodeToTheSameText() {
-    assertEquals(TEXT, TypedText.decode(TEXT.getBytes(StandardCharsets.UTF_8)));
-    assertEquals(TEXT, TypedText.decode(("\ufeff" + TEXT).getBytes(StandardCharsets.UTF_8)));
-    assertEquals(TEXT, TypedText.decode(("\ufeff" + TEXT).getBytes(StandardCharsets.UTF_16LE)));
-    assertEquals(TEXT, TypedText.decode(("\ufeff" + TEXT).getBytes(StandardCharsets.UTF_16BE)));
-    assertEquals(TEXT, TypedText.decode(TEXT.getBytes(StandardCharsets.UTF_16LE)));
-    assertEquals(TEXT, TypedText.decode(TEXT.getBytes(StandardCharsets.UTF_16BE)));
-    assertEquals("", TypedText.decode(new byte[0]));
+  void byteOrderMarksAreDropped() throws Exception {
+    assertEquals(TEXT, TypedText.decode(TEXT.getBytes(StandardCharsets.UTF_8), 1));
+    byte[] twoFiles = ("\ufeff" + TEXT).repeat(2).getBytes(StandardCharsets.UTF_8);
+    assertEquals(TEXT + TEXT, TypedText.decode(twoFiles, 1));
+    assertEquals("", TypedText.decode(new byte[0], 1));
   }
 
   @Test
-  void anInvalidByteDoesNotAffectTheRest() {
+  void otherEncodingsAreRefusedWithTheLine() {
+    assertRefused(2, ("\r\n" + TEXT).getBytes(StandardCharsets.ISO_8859_1));
+    assertRefused(1, TEXT.getBytes(StandardCharsets.UTF_16));
+    assertRefused(1, "ascii".getBytes(StandardCharsets.UTF_16LE));
+    assertRefused(1, "ascii".getBytes(StandardCharsets.UTF_16BE));
+    assertRefused(3, new byte[] {'\n', '\n', (byte) 0xC3});
+  }
+
+  private static void assertRefused(int line, byte[] bytes) {
     assertEquals(
-        "# Gr\ufffd\ufffde\r\n10.0.0.5:7000\r\n",
-        TypedText.decode(TEXT.getBytes(StandardCharsets.ISO_8859_1)));
+        "line " + line + " is not UTF-8 text: save the file as UTF-8",
+        assertThrows(TypedText.NotUtf8.class, () -> TypedText.decode(bytes, 1)).getMessage());
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
@@ -52,6 +53,8 @@ public final class AdminServer {
       }
     } catch (NoSuchFileException _) {
       // There is no token file before the first start.
+    } catch (TypedText.NotUtf8 e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
     }
     String token = GENERATED_PREFIX + Tokens.random();
     PrivateFiles.replace(file, token + "\n");

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,9 +107,11 @@ record SettingValues<T>(Class<T> type, T initial) {
     return JSON.decodeTree(json, type);
   }
 
+  /// Decodes a stored value. Unlike other text it may be UTF-16, because `dcore config` stores a
+  /// file's bytes as they are.
   private static String text(byte[] bytes) throws IOException {
-    String text = TypedText.decode(bytes);
-    int line = TypedText.firstSpoiltLine(text);
+    String text = new String(bytes, charset(bytes)).replace("\uFEFF", "");
+    long line = text.substring(0, text.indexOf('\uFFFD') + 1).lines().count();
     // A positive `line` is the first line that contains the replacement character U+FFFD. That
     // usually marks a decoding error, but valid text may contain it too. To tell them apart, check
     // whether the bytes survive a round trip through UTF-8.
@@ -116,6 +119,18 @@ record SettingValues<T>(Class<T> type, T initial) {
       throw new IOException("line " + line + " is not in UTF-8: save the file as UTF-8");
     }
     return text;
+  }
+
+  /// Recognises UTF-16 by its byte order mark, or by the zero byte of a first ASCII character.
+  private static Charset charset(byte[] bytes) {
+    if (bytes.length < 2) {
+      return StandardCharsets.UTF_8;
+    } else if (bytes[1] == 0 || (bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)) {
+      return StandardCharsets.UTF_16LE;
+    } else if (bytes[0] == 0 || (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF)) {
+      return StandardCharsets.UTF_16BE;
+    }
+    return StandardCharsets.UTF_8;
   }
 
   /// Parses the text as JSON.

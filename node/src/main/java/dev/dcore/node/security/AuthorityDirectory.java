@@ -60,8 +60,7 @@ public record AuthorityDirectory(Path path) {
     // progress, and the node must then keep trusting the old CA too.
     if (!Credentials.areIn(credentials)
         || !Credentials.load(credentials).trusted().containsAll(thisCa)) {
-      byte[] trusted = Files.readAllBytes(path.resolve(Authority.CERTIFICATE));
-      Credentials.trustOnly(credentials, TypedText.decode(trusted));
+      Credentials.trustOnly(credentials, TypedText.read(path.resolve(Authority.CERTIFICATE)));
     }
     unlink(credentials);
     // Stop using any key that belongs to a different CA.

@@ -1,5 +1,7 @@
 package dev.dcore.node.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.PrivateFiles;
@@ -161,7 +163,7 @@ public final class CertificateHosts {
     Path file = directory.resolve(FILE);
     List<String> lines =
         Files.exists(file)
-            ? TypedText.decode(Files.readAllBytes(file)).lines().toList()
+            ? new String(Files.readAllBytes(file), UTF_8).lines().toList()
             : List.of();
     // Ignore a file that was written for a different certificate.
     return lines.indexOf(serial(credentials)) == 0 ? lines.subList(1, lines.size()) : List.of();

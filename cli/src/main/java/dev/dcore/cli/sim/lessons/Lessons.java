@@ -47,12 +47,20 @@ public final class Lessons {
     for (String name : BUILT_IN) {
       try (InputStream in = Lessons.class.getResourceAsStream(name + ".md")) {
         lessons.add(
-            Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes())));
+            Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes(), 1)));
       } catch (IOException e) {
         throw new CommandFailed("the lesson " + name + " cannot be read: " + e, e);
       }
     }
     return lessons;
+  }
+
+  private static String read(Path file) throws IOException, CommandFailed {
+    try {
+      return TypedText.read(file);
+    } catch (TypedText.NotUtf8 e) {
+      throw new CommandFailed(file + ": " + e.getMessage(), e);
+    }
   }
 
   /// Reads the lessons in a directory, sorted by name. Markdown files without Java are skipped.
@@ -64,7 +72,7 @@ public final class Lessons {
               .filter(each -> each.toString().endsWith(".md"))
               .sorted((a, b) -> NaturalOrder.BY_NAME.compare(name(a), name(b)))
               .toList()) {
-        String text = TypedText.decode(Files.readAllBytes(file));
+        String text = read(file);
         if (text.contains("```java")) {
           lessons.add(Lesson.parse(file.toString(), text));
         }

@@ -8,6 +8,7 @@ import dev.dcore.cli.command.Spelling;
 import dev.dcore.cli.script.RealWorld;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.script.Directive;
 import dev.dcore.sim.script.Script;
@@ -120,7 +121,9 @@ public final class ScriptCommand implements Callable<Integer> {
 
   private ScriptFile parse(byte[] text) throws CommandFailed {
     try {
-      return new ScriptFile(text);
+      return new ScriptFile(TypedText.decode(text, 1));
+    } catch (TypedText.NotUtf8 e) {
+      throw CommandFailed.usage(name() + ": " + e.getMessage());
     } catch (ScriptFailed e) {
       throw CommandFailed.usage(name() + ":" + e.line() + ": " + e.getMessage());
     }

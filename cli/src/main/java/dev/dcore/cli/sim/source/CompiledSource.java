@@ -62,7 +62,7 @@ public final class CompiledSource {
       Path classes = Libraries.temporaryDirectory();
       try {
         SourceCompiler.compileProgram(source, libraries, classes);
-        String text = TypedText.decode(Files.readAllBytes(source));
+        String text = TypedText.read(source);
         Map<String, byte[]> compiled = read(classes);
         return new CompiledSource(
             String.valueOf(source.getFileName()),

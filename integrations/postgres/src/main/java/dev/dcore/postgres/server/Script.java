@@ -2,7 +2,6 @@ package dev.dcore.postgres.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// An SQL script that `psql` runs to set up a database.
 ///
-/// @param file the UTF-8 file that holds the script. It is null if the script was given as a string
-///   or in another encoding; the text must then be written to a file for `psql`.
+/// @param file the file that holds the script, or null if the script was given as a string
 public record Script(@Nullable Path file, String text) {
   private static final Pattern DUMP =
-      Pattern.compile("--\\R-- PostgreSQL database (cluster )?dump");
+      Pattern.compile("\\uFEFF?--\\R-- PostgreSQL database (cluster )?dump");
 
   /// Checks that the script is text.
   ///
@@ -25,7 +23,7 @@ public record Script(@Nullable Path file, String text) {
     if (text.indexOf(0) >= 0) {
       throw new IllegalArgumentException(
           (file == null ? "a script" : "the script " + file)
-              + " has binary data: use plain SQL, such as an uncompressed dump or the output of pg_restore --file");
+              + " has binary data: use plain SQL in UTF-8, such as an uncompressed dump or the output of pg_restore --file");
     }
   }
 
@@ -35,9 +33,8 @@ public record Script(@Nullable Path file, String text) {
   public static Script read(String path) {
     Path file = Path.of(path).toAbsolutePath();
     try {
-      byte[] bytes = Files.readAllBytes(file);
-      return new Script(
-          TypedText.charset(bytes).equals(UTF_8) ? file : null, TypedText.decode(bytes));
+      // `psql` decodes the file itself, in the encoding that a dump declares.
+      return new Script(file, new String(Files.readAllBytes(file), UTF_8));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "the script " + file + " is not a readable file: check its path", e);

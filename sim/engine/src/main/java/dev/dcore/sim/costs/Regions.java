@@ -5,7 +5,6 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -54,20 +53,14 @@ public final class Regions {
     };
   }
 
-  /// Reads a file in the format of [#parse], in any encoding that spreadsheets use.
+  /// Reads a file in the format of [#parse].
   public static Regions read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length > FILE_BYTES_MAX) {
         throw new IllegalArgumentException("a table of round trips can have at most 16 MiB");
       }
-      String text = TypedText.decode(bytes);
-      if (text.indexOf(0) >= 0) {
-        throw new IllegalArgumentException("this is not a text file: save the table as CSV");
-      }
-      // `firstSpoiltLine` returns the first line with a decoding error, or 0 if there is none.
-      boolean isUnicode = TypedText.firstSpoiltLine(text) == 0;
-      return parse(isUnicode ? text : new String(bytes, Charset.forName("windows-1252")));
+      return parse(TypedText.decode(bytes, 1));
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("there is no file " + file, e);
     } catch (IOException e) {

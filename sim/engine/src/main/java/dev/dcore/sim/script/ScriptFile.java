@@ -1,7 +1,6 @@
 package dev.dcore.sim.script;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,17 +21,7 @@ public final class ScriptFile {
   private final Script script;
   private final String lineEnd;
 
-  /// Parses a script from text in UTF-8 or UTF-16.
-  public ScriptFile(byte[] bytes) {
-    this(TypedText.decode(bytes));
-  }
-
-  ScriptFile(String text) {
-    // Reject a file that could not be decoded as text.
-    int undecodableLine = TypedText.firstSpoiltLine(text);
-    if (undecodableLine > 0) {
-      throw new ScriptFailed(undecodableLine, TypedText.SPOILT);
-    }
+  public ScriptFile(String text) {
     lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
     script = new Script(blocks(text.lines().toList()));
   }

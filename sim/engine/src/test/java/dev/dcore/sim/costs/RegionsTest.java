@@ -2,7 +2,6 @@ package dev.dcore.sim.costs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -99,14 +98,19 @@ class RegionsTest {
   }
 
   @Test
-  void filesMayHaveAnyUsualEncoding(@TempDir Path directory) throws IOException {
-    for (Charset charset : List.of(UTF_8, UTF_16, ISO_8859_1)) {
-      Path file = directory.resolve("links.csv");
-      Files.writeString(file, ",Zürich,b\nZürich,,8 ± 1\nb", charset);
-      Regions regions = Regions.of(file.toString());
+  void filesMustBeUtf8(@TempDir Path directory) throws IOException {
+    String table = ",Zürich,b\nZürich,,8 ± 1\nb";
+    Path file = Files.writeString(directory.resolve("links.csv"), "\uFEFF" + table);
+    Regions regions = Regions.of(file.toString());
 
-      assertEquals(List.of("Zürich", "b"), regions.names());
-      assertEquals(new Link(8_000_000, 1_000_000, 0), regions.link(1, 0));
+    assertEquals(List.of("Zürich", "b"), regions.names());
+    assertEquals(new Link(8_000_000, 1_000_000, 0), regions.link(1, 0));
+    for (Charset charset : List.of(UTF_16, ISO_8859_1)) {
+      Files.writeString(file, table, charset);
+      assertEquals(
+          "cannot read " + file + ": line 1 is not UTF-8 text: save the file as UTF-8",
+          assertThrows(IllegalArgumentException.class, () -> Regions.of(file.toString()))
+              .getMessage());
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.dcore.sim.script;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -35,10 +34,9 @@ final class ScriptTest {
 
   @Test
   void fileIsReadAsEditorsSaveIt() {
-    byte[] bytes =
-        "\uFEFF\r\n\tSTART\t n1 \r\n----  \r\nok  \r\n\r\n# the end\r\n".getBytes(UTF_16LE);
+    String text = "\r\n\tSTART\t n1 \r\n----  \r\nok  \r\n\r\n# the end\r\n";
 
-    ScriptFile file = new ScriptFile(bytes);
+    ScriptFile file = new ScriptFile(text);
 
     assertEquals(2, file.line(0));
     assertEquals(List.of("ok"), file.script().blocks().getFirst().output());
@@ -50,14 +48,14 @@ final class ScriptTest {
   void paragraphsOfCommentsStay() {
     String text = "# a title\n\n# why\nstart n1\n----\nok\n\n# the end\n\n";
 
-    ScriptFile file = new ScriptFile(text.getBytes(UTF_8));
+    ScriptFile file = new ScriptFile(text);
 
     assertEquals(text, new String(file.with(file.script()), UTF_8));
   }
 
   @Test
   void directiveInAnOutputIsNotLost() {
-    byte[] text = "start n1\n----\nok\nkill n1\n----\nok\n".getBytes(UTF_8);
+    String text = "start n1\n----\nok\nkill n1\n----\nok\n";
 
     ScriptFailed failed = assertThrows(ScriptFailed.class, () -> new ScriptFile(text));
 
@@ -67,7 +65,7 @@ final class ScriptTest {
 
   @Test
   void errorIsReportedWithItsLine() {
-    ScriptFile file = new ScriptFile("start n1\n\n# why\nput n1 key\n".getBytes(UTF_8));
+    ScriptFile file = new ScriptFile("start n1\n\n# why\nput n1 key\n");
 
     ScriptFailed failed;
     try (SimulatedWorld world = new SimulatedWorld(1)) {

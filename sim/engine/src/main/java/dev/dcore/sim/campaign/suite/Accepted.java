@@ -48,7 +48,9 @@ record Accepted(List<String> races, List<String> flaky, List<String> skipped) {
   private void read(Path file) {
     List<String> lines;
     try {
-      lines = TypedText.decode(Files.readAllBytes(file)).lines().map(TypedText::word).toList();
+      lines = TypedText.read(file).lines().map(TypedText::word).toList();
+    } catch (TypedText.NotUtf8 e) {
+      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     } catch (IOException e) {
       throw new IllegalArgumentException(file + " cannot be read: " + e, e);
     }
@@ -66,10 +68,8 @@ record Accepted(List<String> races, List<String> flaky, List<String> skipped) {
   }
 
   private static String problem(String line) {
-    return TypedText.firstSpoiltLine(line) > 0
-        ? TypedText.SPOILT
-        : "expected a name such as Stats.hits, \"flaky: CacheTest.expires\" or \"skip: StressTest\","
-            + " not \"%s\"".formatted(ShownText.of(line));
+    return "expected a name such as Stats.hits, \"flaky: CacheTest.expires\" or \"skip: StressTest\","
+        + " not \"%s\"".formatted(ShownText.of(line));
   }
 
   boolean isFlaky(SuiteTest test) {

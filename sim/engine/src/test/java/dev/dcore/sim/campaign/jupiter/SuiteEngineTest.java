@@ -1,7 +1,6 @@
 package dev.dcore.sim.campaign.jupiter;
 
 import static dev.dcore.sim.campaign.jupiter.SimulatorEngineTest.expect;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -161,7 +160,7 @@ final class SuiteEngineTest {
     List<String> _ = run(selectClass(Unannotated.Racy.class));
     String names = index().replaceFirst("(?s).*<pre>(.*?)</pre>.*", "$1");
     Path file = module.resolve("dcore-accepted-races.txt");
-    Files.writeString(file, ("# Old code\n\n" + names).replace("\n", " \r\n"), UTF_16);
+    Files.writeString(file, ("\uFEFF# Old code\n\n" + names).replace("\n", " \r\n"));
 
     expect(run(selectClass(Unannotated.Racy.class)), "a.. SUCC", "b.. SUCC", "c.. SUCC");
     assertHas(index(), "<h1>nothing found");
