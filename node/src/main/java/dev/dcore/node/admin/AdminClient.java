@@ -51,9 +51,15 @@ import org.jspecify.annotations.Nullable;
 /// @param name the agent's name, for use in messages
 /// @param timeout the timeout for each read from the socket, not for the whole response
 /// @param trust the certificate authorities to trust for HTTPS, or null for plain HTTP
+/// @param home the agent's data directory, or null if it is unknown
 @Api
 public record AdminClient(
-    String name, Address address, String token, Duration timeout, @Nullable Trust trust) {
+    String name,
+    Address address,
+    String token,
+    Duration timeout,
+    @Nullable Trust trust,
+    @Nullable Path home) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -79,7 +85,7 @@ public record AdminClient(
   /// @hidden
   @Internal
   public AdminClient(String name, Address address, String token, @Nullable Trust trust) {
-    this(name, address, token, TIMEOUT, trust);
+    this(name, address, token, TIMEOUT, trust, null);
   }
 
   /// Returns a client for a local agent. `facts` holds the name and address that the agent has
@@ -98,7 +104,7 @@ public record AdminClient(
 
   /// Returns a copy that waits at most this long for an answer.
   public AdminClient within(Duration newTimeout) {
-    return new AdminClient(name, address, token, newTimeout, trust);
+    return new AdminClient(name, address, token, newTimeout, trust, home);
   }
 
   /// Returns a copy that knows the agent's data directory. Before the copy sends the token over
@@ -107,12 +113,7 @@ public record AdminClient(
   /// @hidden
   @Internal
   public AdminClient recordedIn(Path directory) {
-    return new AdminClient(name, AgentHomes.attach(address, directory), token, timeout, trust);
-  }
-
-  /// Returns the agent's data directory, or null if it is unknown.
-  @Nullable Path home() {
-    return AgentHomes.of(address);
+    return new AdminClient(name, address, token, timeout, trust, directory);
   }
 
   /// Returns a client for the same agent that uses HTTPS, or plain HTTP if `trusted` is null.
@@ -120,7 +121,7 @@ public record AdminClient(
   /// @hidden
   @Internal
   public AdminClient over(@Nullable Trust trusted) {
-    return new AdminClient(name, address, token, timeout, trusted);
+    return new AdminClient(name, address, token, timeout, trusted, home);
   }
 
   /// The agent responded with an error status.
@@ -176,7 +177,7 @@ public record AdminClient(
 
   /// Sends a `GET` to a route that returns a JSON array.
   public List<JsonObject> list(String path, @Nullable Object... parameters) throws IOException {
-    return JsonObject.parseList(request("GET", target(path, parameters), NO_BODY));
+    return JsonObject.parseList(request("GET", target(path, parameters), NO_BODY, null));
   }
 
   /// Sends a `POST` request without a body, and returns the JSON object in the response.
@@ -210,7 +211,7 @@ public record AdminClient(
   /// @throws Refused if the agent answers with an error status
   public JsonObject send(String method, String path, byte[] body, @Nullable Object... parameters)
       throws IOException {
-    return JsonObject.parse(request(method, target(path, parameters), body));
+    return JsonObject.parse(request(method, target(path, parameters), body, null));
   }
 
   /// Sends a `GET` and copies the response body to a stream as it arrives. This method does not
@@ -314,10 +315,6 @@ public record AdminClient(
         : URLEncoder.encode(value.toString(), StandardCharsets.UTF_8);
   }
 
-  private String request(String method, String target, byte[] requestBody) throws IOException {
-    return request(method, target, requestBody, null);
-  }
-
   /// Sends a request, and returns the response body.
   ///
   /// @param cancellation a future whose completion cancels the request, or null if the request
@@ -352,8 +349,9 @@ public record AdminClient(
       }
       Response response = response(socket);
       String body = response.text();
-      // Do not reuse the connection after a request with a body was rejected, because an agent of
-      // release 0.2 then closes the connection without notice.
+      // Do not reuse the connection after a request with a body was rejected, because the server
+      // may not
+      // have read the body.
       boolean reusable =
           response.keepsAlive()
               && response.hasLength()
@@ -397,7 +395,7 @@ public record AdminClient(
   private record Destination(Address address, @Nullable Trust trust, @Nullable Path home) {}
 
   private Destination destination() {
-    return new Destination(address, trust, home());
+    return new Destination(address, trust, home);
   }
 
   private boolean respondsToProbe(Socket idle, String probe) {
@@ -445,7 +443,6 @@ public record AdminClient(
     }
     AtomicBoolean open = new AtomicBoolean(true);
     AgentProof.Peer peer = target -> getWithoutToken(socket, target, remote, open);
-    Path home = home();
     boolean needsThisConnection = true;
     if (home == null) {
       needsThisConnection = AgentProof.requireKnows(token, socket, address, peer);
@@ -475,7 +472,7 @@ public record AdminClient(
     if (response.status() == BAD_REQUEST && remote) {
       throw httpsRequired();
     }
-    if (response.status() == UNAUTHORIZED && home() == null) {
+    if (response.status() == UNAUTHORIZED && home == null) {
       throw new Refused(UNAUTHORIZED, ErrorCode.UNAUTHENTICATED, Tokens.unknown(token));
     }
     return response.isOk() ? JsonObject.parse(body) : new JsonObject();
@@ -507,18 +504,15 @@ public record AdminClient(
       throws IOException {
     write(socket, method, target, requestBody, "");
     InputStream in = new BufferedInputStream(socket.getInputStream());
-    requireOk(Response.read(in));
+    Response response = Response.read(in);
+    if (!response.isOk()) {
+      throw response.refusal(response.text(), Refused::new);
+    }
     return in;
   }
 
   private static Response response(Socket socket) throws IOException {
     return Response.read(new BufferedInputStream(socket.getInputStream()));
-  }
-
-  private static void requireOk(Response response) throws IOException {
-    if (!response.isOk()) {
-      throw response.refusal(response.text(), Refused::new);
-    }
   }
 
   private static String grantsHeader(String method) {
