@@ -1,92 +1,124 @@
 package dev.dcore.node.security;
 
+import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.Messages;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Security;
+import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
-/// Implements [Security] by delegating to the node's key and certificate components ([Secured]).
-public final class MemberSecurity extends Security {
-  private final Secured components;
+/// The security components of a node that has credentials. [Security] is their public API.
+final class MemberSecurity extends Security {
+  private final NodeContext context;
+  private final Keys keys;
+  final NodeLoop loop;
+  final SharedSecrets secrets;
+  final Certificates certificates;
+  final Issuance issuance;
+  final CertificateUpkeep upkeep;
+  final AuthorityChange authority;
 
-  MemberSecurity(Secured components) {
-    this.components = components;
+  MemberSecurity(
+      NodeContext context, NodeLoop loop, Messages messages, SecurityFeature.Setup setup) {
+    this.context = context;
+    this.loop = loop;
+    secrets = new SharedSecrets(context, loop);
+    certificates = new Certificates(context, secrets);
+    issuance = new Issuance(context, loop, messages, secrets, certificates, setup);
+    keys = new Keys(context.scheduler(), secrets);
+    upkeep = new CertificateUpkeep(context, loop, certificates, issuance, setup);
+    authority = new AuthorityChange(context, messages, secrets, certificates, issuance, setup);
   }
 
   @Override
   public SSLEngine server() {
-    return components.loop().server();
+    return loop.server();
   }
 
   @Override
   public List<Key> keys() throws NodeFailed {
-    return components.keys().list();
+    return keys.list();
   }
 
   @Override
   public int installKey() throws NodeFailed {
-    return components.keys().install();
+    return keys.install();
   }
 
   @Override
   public void useKey(int number) throws NodeFailed {
-    components.keys().use(number);
+    keys.use(number);
   }
 
   @Override
   public void removeKey(int number) throws NodeFailed {
-    components.keys().remove(number);
+    keys.remove(number);
   }
 
   @Override
   public List<Certificate> certificates() throws NodeFailed {
-    return components.certificates().list();
+    return certificates.list();
   }
 
   @Override
   public List<String> revoke(String memberOrSerial) throws NodeFailed {
-    return components.certificates().revoke(memberOrSerial);
+    return certificates.revoke(memberOrSerial);
   }
 
   @Override
   public List<String> revokeName(String name) throws NodeFailed {
-    return components.certificates().revokeName(name);
+    return certificates.revokeName(name);
   }
 
   @Override
   public void admit(String name) throws NodeFailed {
-    components.certificates().admit(name);
+    certificates.admit(name);
   }
 
   @Override
   public void admit(String name, String serial) throws NodeFailed {
-    components.certificates().admit(name, serial);
+    certificates.admit(name, serial);
   }
 
   @Override
   public Optional<String> rejection() {
-    return components.rejection();
+    return loop.rejectedBy()
+        // The first member is this node.
+        .filter(_ -> context.members().stream().skip(1).noneMatch(Member::alive))
+        .map(
+            peer ->
+                "the member at "
+                    + peer
+                    + " refuses the certificate of "
+                    + context.name()
+                    + ", which is revoked, has expired, or is from a replaced authority: `dcore"
+                    + " certs show` on another agent shows the cause. See"
+                    + " docs/reference/certificates.md for how to admit "
+                    + context.name()
+                    + " again");
   }
 
   @Override
   public List<String> replaceAuthority() throws NodeFailed {
-    return components.authority().replace();
+    return authority.replace();
   }
 
   @Override
   public void renew() throws NodeFailed {
-    components.issuance().renew();
+    issuance.renew();
   }
 
   @Override
   public String createToken(Duration valid) throws NodeFailed {
-    return components.issuance().createToken(valid);
+    return issuance.createToken(valid);
   }
 
   @Override
   public void awaitSaved() throws NodeFailed {
-    components.secrets().awaitSaved();
+    secrets.awaitSaved();
   }
 }

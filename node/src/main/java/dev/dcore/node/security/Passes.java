@@ -98,7 +98,7 @@ public final class Passes {
 
   /// Returns the pass that belongs to a token. The pass may have [expired][Pass#isValid].
   public Optional<Pass> ofToken(String token) {
-    return find(ProofApi.tokenId(hash(token))).map(ActiveGrant::pass);
+    return find(ProofApi.tokenId(Tokens.hash(token))).map(ActiveGrant::pass);
   }
 
   /// Returns the hash of the token with this id, if it has a pass.
@@ -192,10 +192,6 @@ public final class Passes {
         .flatMap(entry -> Stream.ofNullable(Grant.parse(entry.getKey(), entry.getValue())))
         .sorted(Comparator.comparing(grant -> grant.source() != null))
         .toList();
-  }
-
-  static String hash(String token) {
-    return Tokens.hash(token);
   }
 
   private void onSecrets(Secrets secrets) {

@@ -37,8 +37,7 @@ public final class SecurityFeature implements Feature, Served {
 
   private final NodeContext context;
   private final @Nullable Path directory;
-  private final @Nullable Secured secured;
-  private final @Nullable Security handle;
+  private final @Nullable MemberSecurity secured;
   private final boolean insecure;
   private final StoreFeature store;
   private final Passes passes;
@@ -61,7 +60,6 @@ public final class SecurityFeature implements Feature, Served {
     insecure = directory == null && credentials.insecure();
     if (directory == null) {
       secured = null;
-      handle = null;
       grants = new Grants(context, store, passes, null);
     } else {
       Setup setup =
@@ -72,10 +70,9 @@ public final class SecurityFeature implements Feature, Served {
               credentials.hosts(),
               credentials.authority(),
               audit);
-      secured = Secured.of(context, loop, messages, setup);
-      handle = new MemberSecurity(secured);
-      grants = new Grants(context, store, passes, secured.secrets());
-      loop.enrol(secured.issuance()::enrol);
+      secured = new MemberSecurity(context, loop, messages, setup);
+      grants = new Grants(context, store, passes, secured.secrets);
+      loop.enrol(secured.issuance::enrol);
     }
   }
 
@@ -92,9 +89,9 @@ public final class SecurityFeature implements Feature, Served {
   public void start() {
     passes.start(secured != null);
     if (secured != null) {
-      secured.authority().start();
-      secured.issuance().start();
-      secured.upkeep().start();
+      secured.authority.start();
+      secured.issuance.start();
+      secured.upkeep.start();
       new MarkFolding(context, store).start();
     }
   }
@@ -121,26 +118,32 @@ public final class SecurityFeature implements Feature, Served {
   ///
   /// @throws IllegalStateException if the node has no credentials
   public Security handle() {
-    return requireCredentials(handle);
+    return secured();
   }
 
   /// Returns the components that exist only on a node with credentials.
   ///
   /// @throws IllegalStateException if the node has no credentials
-  Secured secured() {
-    return requireCredentials(secured);
+  MemberSecurity secured() {
+    if (secured == null) {
+      throw new IllegalStateException(
+          context.name()
+              + " has no credentials of its own: start the cluster as"
+              + " docs/operation/security.md says");
+    }
+    return secured;
   }
 
   /// Returns the state of the node's certificate, for monitoring.
   ///
   /// @throws IllegalStateException if the node has no credentials
   public CompletableFuture<CertificateStatus> certificateStatus() {
-    return context.scheduler().supply(requireCredentials(secured).upkeep()::status);
+    return context.scheduler().supply(secured().upkeep::status);
   }
 
   /// Returns a snapshot of the node's current certificate and revocations. See [NodeLoop#tls].
   public Tls tls() {
-    return requireCredentials(secured).loop().tls();
+    return secured().loop.tls();
   }
 
   /// The directory of the credentials; empty when the node has none.
@@ -167,22 +170,12 @@ public final class SecurityFeature implements Feature, Served {
   ///
   /// @throws IllegalStateException if the node has no credentials
   public void protect(Protection protection) {
-    Secured components = requireCredentials(secured);
-    components.issuance().protect(protection);
-    components.loop().protect(protection);
+    MemberSecurity components = secured();
+    components.issuance.protect(protection);
+    components.loop.protect(protection);
     if (protection == Protection.COMPLETE) {
       // All traffic is now encrypted, so start sharing secrets with the other members.
       var _ = context.ask(new SecretSharing.Begin());
     }
-  }
-
-  private <T> T requireCredentials(@Nullable T part) {
-    if (part == null) {
-      throw new IllegalStateException(
-          context.name()
-              + " has no credentials of its own: start the cluster as"
-              + " docs/operation/security.md says");
-    }
-    return part;
   }
 }

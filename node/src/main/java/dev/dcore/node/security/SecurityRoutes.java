@@ -5,7 +5,6 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.access.Scope;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.Security;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.base.Tokens;
@@ -102,8 +101,8 @@ final class SecurityRoutes {
         });
   }
 
-  private Security security() {
-    return feature.handle();
+  private MemberSecurity security() {
+    return feature.secured();
   }
 
   private static Holders holders(List<Grant> allGrants) {
@@ -147,7 +146,7 @@ final class SecurityRoutes {
             request.role(),
             scopes(request.read()),
             scopes(request.write()),
-            Passes.hash(token),
+            Tokens.hash(token),
             expiry,
             null);
     if (grant.isForDashboard() && DASHBOARD_TTL.equals(expires)) {
@@ -192,8 +191,8 @@ final class SecurityRoutes {
   }
 
   private CertificateList certificates() throws NodeFailed {
-    Set<String> liveMemberIds = feature.secured().certificates().liveMemberIds();
-    CertificateStatus status = feature.secured().upkeep().status();
+    Set<String> liveMemberIds = security().certificates.liveMemberIds();
+    CertificateStatus status = security().upkeep.status();
     Integer issuers = status.issuers();
     return new CertificateList(
         security().certificates().stream()
@@ -219,8 +218,7 @@ final class SecurityRoutes {
       throw new RequestRefused(
           400, "the body is not a CA's certificate and private key: " + e.getMessage());
     }
-    return new NewAuthority(
-        context.name(), feature.secured().authority().replace(newCa, request.keepOld()));
+    return new NewAuthority(context.name(), security().authority.replace(newCa, request.keepOld()));
   }
 
   private Renewed renew() throws NodeFailed {
