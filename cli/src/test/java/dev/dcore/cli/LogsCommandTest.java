@@ -36,7 +36,7 @@ class LogsCommandTest {
   @Test
   @ResourceLock("logging")
   void logIsReadAsItWasWrittenAlsoWhenTheAgentIsGone() throws Exception {
-    Logging.toFile(directory, Level.INFO, true);
+    Logging.toFile(directory, Level.INFO, true, Logging.Format.TEXT);
     Logger logger = LoggerFactory.getLogger(LogsCommandTest.class);
     try (Agent _ = start()) {
       logger.warn("first \u001b[2J", new IOException("why"));

@@ -31,13 +31,7 @@ public final class Output extends HelpOption {
   /// printed as JSON, so that stdout never holds two results.
   private boolean resultStarted;
 
-  /// Formats a JSON result as text.
-  @FunctionalInterface
-  public interface Text<E extends Exception> {
-    String of(JsonObject answer) throws E;
-  }
-
-  /// Formats a typed result as text.
+  /// Formats a result as text.
   @FunctionalInterface
   public interface TextOf<A, E extends Exception> {
     String of(A answer) throws E;
@@ -58,7 +52,7 @@ public final class Output extends HelpOption {
   /// Prints an answer on one line.
   ///
   /// @return the exit code 0
-  public <E extends Exception> int line(JsonObject answer, Text<E> text) throws E {
+  public <E extends Exception> int line(JsonObject answer, TextOf<JsonObject, E> text) throws E {
     resultStarted = true;
     System.out.println(json ? json(answer) : text.of(answer));
     return 0;
@@ -68,7 +62,7 @@ public final class Output extends HelpOption {
   ///
   /// @param text formats the answer, including the final line break
   /// @return the exit code 0
-  public <E extends Exception> int lines(JsonObject answer, Text<E> text) throws E {
+  public <E extends Exception> int lines(JsonObject answer, TextOf<JsonObject, E> text) throws E {
     resultStarted = true;
     System.out.print(json ? prettyJson(answer) + "\n" : text.of(answer));
     return 0;
@@ -159,9 +153,13 @@ public final class Output extends HelpOption {
 
   /// Returns JSON on one line, including null fields.
   public static String json(@Nullable Object value) {
+    return json(JSON.std, value);
+  }
+
+  private static String json(JSON format, @Nullable Object value) {
     try {
       return ShownText.json(
-          JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(Json.tree(value)));
+          format.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(Json.tree(value)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -169,14 +167,7 @@ public final class Output extends HelpOption {
 
   /// Returns indented JSON, for output that is not streamed.
   public static String prettyJson(@Nullable Object value) {
-    try {
-      return ShownText.json(
-          JSON.std
-              .with(JSON.Feature.WRITE_NULL_PROPERTIES, JSON.Feature.PRETTY_PRINT_OUTPUT)
-              .asString(Json.tree(value)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return json(JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT), value);
   }
 
   /// Returns a number with its noun: `1 key`, `2 keys`.

@@ -104,15 +104,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
         : Output.json(new AgentLog.Entry(Instant.now(), level, text.stripTrailing()).json()) + "\n";
   }
 
-  /// Starts logging to a file in the given directory, in the text format.
+  /// Starts logging to a file in the given directory.
   ///
   /// @param level the level for trace events; other loggers stay at warnings
   /// @param quiet whether to log only to the file, and not to stderr
-  public static void toFile(Path directory, org.slf4j.event.Level level, boolean quiet) {
-    toFile(directory, level, quiet, Format.TEXT);
-  }
-
-  /// Like [#toFile(Path, org.slf4j.event.Level, boolean)], with the given format.
   public static void toFile(
       Path directory, org.slf4j.event.Level level, boolean quiet, Format format) {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {

@@ -236,7 +236,7 @@ public final class BackupCommand extends AskingCommand {
     StoredState.Reader store = report.contents().store();
     StoredState content = store.whole();
     List<String> parts = report.parts();
-    if (!report.hasOnlySharedKeys()) {
+    if (!report.contents().hasOnlySharedKeys()) {
       parts.addFirst(Output.count(content.keys(), "key"));
     }
     String summary = name(backup) + " holds " + String.join(", ", parts);

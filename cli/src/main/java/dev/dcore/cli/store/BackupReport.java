@@ -24,12 +24,6 @@ record BackupReport(BackupContents contents) {
         .with("lacks", contents.lacks());
   }
 
-  /// Returns whether the backup has *shared keys* and no Raft store. Shared keys are those of a
-  /// cluster that replicates its keys by gossip instead of Raft.
-  boolean hasOnlySharedKeys() {
-    return contents.hasOnlySharedKeys();
-  }
-
   /// Returns a description of each non-empty part of the backup, such as "2 grants".
   List<String> parts() {
     List<String> parts = describeCrdtData();
@@ -73,7 +67,7 @@ record BackupReport(BackupContents contents) {
   /// Returns the text to append to the output of `restore`. Every line starts with a line break.
   String restoreSummary(List<String> notes) {
     List<String> restoredParts = parts();
-    if (hasOnlySharedKeys()) {
+    if (contents.hasOnlySharedKeys()) {
       restoredParts.removeAll(
           describeCrdtData()); // The note about the merge already lists these parts.
     }

@@ -12,7 +12,6 @@ import dev.dcore.node.base.Texts;
 import dev.dcore.node.configuration.ConfigurationApi;
 import dev.dcore.node.configuration.ConfigurationApi.ChangeInfo;
 import dev.dcore.node.configuration.ConfigurationApi.Listed;
-import dev.dcore.node.endpoints.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -49,17 +48,8 @@ public final class ConfigCommand extends CommandGroup {
     super("choose a command: set, get, list, history, rollback, delete or purge");
   }
 
-  /// The base class of the subcommands. They can call any agent, because all agents share the
-  /// configuration.
-  abstract static class Subcommand extends AskingCommand {
-    final <Q, A> A ask(Endpoint<Q, A> endpoint, Q request)
-        throws CommandFailed, InterruptedException {
-      return agents.callShared(endpoint, request);
-    }
-  }
-
   /// The base class of the subcommands that take a key as their first argument.
-  abstract static class KeySubcommand extends Subcommand {
+  abstract static class KeySubcommand extends AskingCommand {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
@@ -98,7 +88,7 @@ public final class ConfigCommand extends CommandGroup {
                 + " KiB; nothing was changed");
       }
       return output.line(
-          ask(ConfigurationApi.PUT, new ConfigurationApi.Put(key, user(), bytes)),
+          agents.callShared(ConfigurationApi.PUT, new ConfigurationApi.Put(key, user(), bytes)),
           set -> "set " + ShownText.of(key) + ", change " + set.change().number());
     }
 
@@ -139,7 +129,7 @@ public final class ConfigCommand extends CommandGroup {
   static final class Get extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return print(ask(ConfigurationApi.GET, new ConfigurationApi.Key(key)));
+      return print(agents.callShared(ConfigurationApi.GET, new ConfigurationApi.Key(key)));
     }
 
     private int print(ConfigurationApi.Version found) {
@@ -155,11 +145,12 @@ public final class ConfigCommand extends CommandGroup {
 
   /// `dcore config list`.
   @Command(name = "list", description = "Lists all keys and their values, in order.")
-  static final class ListKeys extends Subcommand {
+  static final class ListKeys extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
-          ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)), ListKeys::text);
+          agents.callShared(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)),
+          ListKeys::text);
     }
 
     private static String text(ConfigurationApi.Keys listed) {
@@ -185,7 +176,8 @@ public final class ConfigCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
-          ask(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)), History::text);
+          agents.callShared(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)),
+          History::text);
     }
 
     private static String text(ConfigurationApi.History history) {
@@ -225,7 +217,8 @@ public final class ConfigCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.line(
-          ask(ConfigurationApi.ROLLBACK, new ConfigurationApi.Rollback(key, to, user())),
+          agents.callShared(
+              ConfigurationApi.ROLLBACK, new ConfigurationApi.Rollback(key, to, user())),
           result ->
               "rolled back "
                   + ShownText.of(key)
@@ -247,7 +240,8 @@ public final class ConfigCommand extends CommandGroup {
   static final class Delete extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      var deleted = ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user()));
+      var deleted =
+          agents.callShared(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user()));
       if (isOnlyChangeInHistory(deleted.change())) {
         System.err.println(
             "warning: the store or a quota was full, so the key's history is removed too");
@@ -257,7 +251,10 @@ public final class ConfigCommand extends CommandGroup {
 
     private boolean isOnlyChangeInHistory(ChangeInfo deletion) throws InterruptedException {
       try {
-        return ask(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)).changes().stream()
+        return agents
+            .callShared(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key))
+            .changes()
+            .stream()
             .allMatch(each -> each.version().change().equals(deletion));
       } catch (CommandFailed _) {
         return false; // The deletion has succeeded, so the command must too.
@@ -272,7 +269,7 @@ public final class ConfigCommand extends CommandGroup {
         "Permanently deletes a key's history, to free space.",
         "The current value is kept."
       })
-  static final class Purge extends Subcommand {
+  static final class Purge extends AskingCommand {
     record PurgedKeys(List<String> keys) {}
 
     @Parameters(
@@ -294,7 +291,8 @@ public final class ConfigCommand extends CommandGroup {
     }
 
     private int purgeDeleted() throws CommandFailed, InterruptedException {
-      List<Listed> listed = ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
+      List<Listed> listed =
+          agents.callShared(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
       if (listed.stream().anyMatch(each -> each.version().value() != null)) {
         throw new CommandFailed(
             ErrorCode.UNSUPPORTED, "--deleted needs an agent of release 0.6 or later");
@@ -304,7 +302,8 @@ public final class ConfigCommand extends CommandGroup {
       for (Listed each : listed) {
         String name = each.version().change().key();
         try {
-          if (ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(name)).removed() > 0) {
+          if (agents.callShared(ConfigurationApi.PURGE, new ConfigurationApi.Key(name)).removed()
+              > 0) {
             purged.add(name);
           }
         } catch (CommandFailed e) {
@@ -326,7 +325,7 @@ public final class ConfigCommand extends CommandGroup {
 
     private int purge(String key) throws CommandFailed, InterruptedException {
       return output.line(
-          ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
+          agents.callShared(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
           result ->
               "removed %s %s of %s"
                   .formatted(

@@ -19,10 +19,6 @@ record LogText(Path directory, Inspection inspection) {
     return inspection.identity() == null && inspection.damage() == null;
   }
 
-  boolean intact() {
-    return inspection.intact();
-  }
-
   boolean damaged() {
     return inspection.damage() != null;
   }

@@ -208,7 +208,7 @@ public final class RestoreCommand implements Callable<Integer> {
                   .with("keys", keys)
                   .with("notes", report.notes(notes))),
           _ ->
-              (report.hasOnlySharedKeys()
+              (report.contents().hasOnlySharedKeys()
                       ? "the backup is merged into "
                           + localDirectories.stream()
                               .map(Path::toString)
@@ -244,7 +244,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private int restoreDirectories(Path backupFile, List<Path> localDirectories)
       throws CommandFailed {
     BackupContents content = inspect(backupFile);
-    if (new BackupReport(content).hasOnlySharedKeys()) {
+    if (content.hasOnlySharedKeys()) {
       for (Path dataDirectory : localDirectories) {
         if (holdsReplica(dataDirectory)) {
           throw new CommandFailed(GOSSIP_INTO_RAFT);
@@ -297,7 +297,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     BackupContents content = inspect(backupFile);
-    if (new BackupReport(content).hasOnlySharedKeys()) {
+    if (content.hasOnlySharedKeys()) {
       throw new CommandFailed(GOSSIP_INTO_RAFT);
     }
     warnIfTooLarge(backupFile, cluster);

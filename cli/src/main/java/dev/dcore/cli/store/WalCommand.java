@@ -88,7 +88,7 @@ public final class WalCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       LogText report = inspectLog();
       System.out.print(output.json() ? Output.prettyJson(report.json()) + "\n" : report.verdict());
-      return report.intact() ? 0 : 1;
+      return report.inspection().intact() ? 0 : 1;
     }
   }
 

@@ -28,7 +28,7 @@ class LoggingTest {
   void theLogIsBoundedHoweverFastItGrows() throws Exception {
     Path older = directory.resolve(Logging.FILE + ".1");
     String line = "x".repeat(1_000);
-    Logging.toFile(directory, Level.INFO, true);
+    Logging.toFile(directory, Level.INFO, true, Logging.Format.TEXT);
     Logger logger = LoggerFactory.getLogger(LoggingTest.class);
     for (int i = 0; i < LINES_MAX && Files.notExists(older); i++) {
       logger.warn(line);
@@ -62,7 +62,7 @@ class LoggingTest {
 
   @Test
   void aMessageIsOneLineAndThoseOfAnErrorAreIndented() throws IOException {
-    Logging.toFile(directory, Level.INFO, true);
+    Logging.toFile(directory, Level.INFO, true, Logging.Format.TEXT);
     Logger logger = LoggerFactory.getLogger(LoggingTest.class);
     logger.warn("it says {}", "a\n2026-01-01 WARN forged\u001b[2J");
     logger.warn("it failed", new IOException("b\n2026-01-01 WARN forged"));

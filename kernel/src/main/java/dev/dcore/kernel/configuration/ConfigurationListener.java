@@ -33,13 +33,7 @@ public interface ConfigurationListener {
   ///   id, a competing change came first
   void decided(Proposal proposal, Change change);
 
-  /// Reports that writing a proposal failed.
-  ///
-  /// @param outcomeUnknown whether the proposal may still take effect
-  void failed(Proposal proposal, String reason, boolean outcomeUnknown);
-
-  /// As [#failed(Proposal, String, boolean)], for a listener that needs the failure's code.
-  default void failed(Proposal proposal, ErrorCode code, String reason) {
-    failed(proposal, reason, code.indeterminate());
-  }
+  /// Reports that writing a proposal failed. If the code is indeterminate, it may still take
+  /// effect.
+  void failed(Proposal proposal, ErrorCode code, String reason);
 }

@@ -52,7 +52,7 @@ public record Decision(
   ///
   /// @param members all members, including those that lack the key
   static Decision of(
-      byte[] key, Iterable<String> members, SortedMap<String, Copy> copies, Rule rule) {
+      byte[] key, Iterable<String> members, SortedMap<String, Copy> copies, StandardRule rule) {
     byte[] value = first(copies).value();
     if (!agree(copies)) {
       try {

@@ -24,7 +24,7 @@ public record Reconciliation(List<Decision> decisions, int agreed, byte[] next) 
   /// Compares the members' pages, and uses `rule` to resolve the differences.
   ///
   /// @param members each member's page, by member name. All pages must start after the same key
-  public static Reconciliation of(SortedMap<String, Copies> members, Rule rule) {
+  public static Reconciliation of(SortedMap<String, Copies> members, StandardRule rule) {
     byte[] next = next(members);
     SortedMap<byte[], SortedMap<String, Copy>> byKey = new TreeMap<>(Arrays::compareUnsigned);
     members.forEach(

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /// The built-in rules for merging the different values that members hold for one key. In a tie, the
 /// lexicographically greater value wins.
 @Internal
-public enum StandardRule implements Rule {
+public enum StandardRule {
   /// The value that was written last, by the clocks of the members.
   LAST,
 
@@ -49,7 +49,10 @@ public enum StandardRule implements Rule {
 
   private static final int EXCERPT_LENGTH_MAX = 40;
 
-  @Override
+  /// Returns the value that all members should adopt.
+  ///
+  /// @param copies each member's copy of the key, by member name. At least two of the values differ
+  /// @throws Unmergeable if the values cannot be merged. Each member then keeps its own value
   public byte[] merge(SortedMap<String, Copy> copies) throws Unmergeable {
     return switch (this) {
       case LAST -> greatest(copies, times(copies));

@@ -6,6 +6,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Controller;
 import dev.dcore.kernel.coordinators.HolderEffect;
 import dev.dcore.kernel.coordinators.HolderInput;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -136,7 +137,7 @@ class RestoredConfigurationTest implements ConfigurationListener {
   public void decided(Proposal proposal, Change change) {}
 
   @Override
-  public void failed(Proposal proposal, String reason, boolean unknown) {
-    told.add(unknown ? "unknown" : "failed");
+  public void failed(Proposal proposal, ErrorCode code, String reason) {
+    told.add(code.indeterminate() ? "unknown" : "failed");
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
@@ -64,7 +65,7 @@ class SelectiveJudgeTest implements ConfigurationListener, Duty.Writes {
   public void decided(Proposal proposal, Change change) {}
 
   @Override
-  public void failed(Proposal proposal, String reason, boolean indeterminate) {}
+  public void failed(Proposal proposal, ErrorCode code, String reason) {}
 
   @Override
   public long lease() {

@@ -43,7 +43,7 @@ public final class CachedSetting<T> extends Setting<T> {
   @Override
   public void set(T next) throws KvStoreFailed, InterruptedException {
     try {
-      configuration.set(state.key(), state.encode(next), state.values());
+      configuration.set(state.key(), state.values().writeExactly(next), state.values());
     } catch (IOException e) {
       throw new KvStoreFailed(
           ErrorCode.INVALID_ARGUMENT, "the value cannot be written: " + e.getMessage());

@@ -265,14 +265,6 @@ public final class ConfigurationSession {
     }
 
     @Override
-    public void failed(Proposal proposal, String reason, boolean indeterminate) {
-      failed(
-          proposal,
-          indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION,
-          reason);
-    }
-
-    @Override
     public void failed(Proposal proposal, ErrorCode code, String reason) {
       CompletableFuture<Change> pending = pendingProposals.get(proposal.id());
       if (pending != null) {

@@ -173,10 +173,6 @@ public final class GossipConfiguration extends VersionedConfiguration {
   }
 
   /// Validates and stores a change.
-  ///
-  /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
-  /// @param enteredByHand whether a person may have entered the value. If so, unknown fields are
-  ///   rejected as typos
   @Override
   Change propose(
       String key,

@@ -90,11 +90,6 @@ public final class SettingState<T> {
     return Objects.requireNonNullElse(problem, "");
   }
 
-  /// @throws IOException if the value cannot be encoded
-  public byte[] encode(T next) throws IOException {
-    return values.writeExactly(next);
-  }
-
   /// Returns whether both have the same type, default and validator.
   boolean isDeclaredLike(SettingState<?> other) {
     return values.type().equals(other.values.type())

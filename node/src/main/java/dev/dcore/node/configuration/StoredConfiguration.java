@@ -149,11 +149,6 @@ public final class StoredConfiguration extends VersionedConfiguration {
     return StoreCalls.get(keys, ConfigurationKeys.value(key, change.number())).map(KvItem::value);
   }
 
-  /// Proposes a change, and waits for the decision.
-  ///
-  /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
-  /// @param enteredByHand whether a person may have entered the value. If so, unknown fields are
-  ///   rejected as typos
   @Override
   Change propose(
       String key,

@@ -144,16 +144,15 @@ public abstract class VersionedConfiguration extends Configuration {
         history(key).stream()
             .filter(each -> !each.change().isRefused())
             .filter(
-                each -> to == 0 ? each.change().number() < effectiveNumber : hasNumber(each, to))
+                each ->
+                    to == 0
+                        ? each.change().number() < effectiveNumber
+                        : each.change().number() == to)
             .reduce((_, later) -> later)
             .orElseThrow(
                 () -> new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, noRollbackMessage(key, to)));
     Change change = target.change();
     return propose(key, state, change.deletes(), change.number(), target.value(), false, by);
-  }
-
-  private static boolean hasNumber(Version version, long number) {
-    return version.change().number() == number;
   }
 
   private static String noRollbackMessage(String key, long to) {

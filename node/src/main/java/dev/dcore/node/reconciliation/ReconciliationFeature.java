@@ -11,7 +11,7 @@ import dev.dcore.kernel.reconciliation.Copies;
 import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
 import dev.dcore.kernel.reconciliation.Reconciliation;
-import dev.dcore.kernel.reconciliation.Rule;
+import dev.dcore.kernel.reconciliation.StandardRule;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Reconciled;
 import dev.dcore.node.admin.Routes;
@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /// Merges diverged keys when each member has its own standalone store. Page by page, it reads all
-/// members' copies, applies a merge [Rule], and writes the result back. Thread-safe.
+/// members' copies, applies a merge [StandardRule], and writes the result back. Thread-safe.
 public final class ReconciliationFeature implements Feature, Served {
   /// Timeout for a member's reply. It is long enough for the member's store to replay its log
   /// first.
@@ -78,7 +78,7 @@ public final class ReconciliationFeature implements Feature, Served {
       Server.require(Pass.current().refusal(Action.READ, KeyRange.ofPrefix(prefix)));
     }
     byte[] after = Objects.requireNonNullElse(params.after(), new byte[0]);
-    Rule rule = params.rule();
+    StandardRule rule = params.rule();
     CompletableFuture<Reconciled> page =
         CompletableFuture.supplyAsync(
             () -> reconcilePage(prefix, after, rule, write), context.scheduler());
@@ -89,7 +89,7 @@ public final class ReconciliationFeature implements Feature, Served {
   ///
   /// @param after the last key of the previous page, or empty
   /// @param write whether to write the result to the members; false for a preview
-  private Reconciled reconcilePage(byte[] prefix, byte[] after, Rule rule, boolean write) {
+  private Reconciled reconcilePage(byte[] prefix, byte[] after, StandardRule rule, boolean write) {
     Map<String, String> skippedMembers = new TreeMap<>();
     Map<String, String> idsByName = new TreeMap<>();
     for (Member member : context.members()) {
