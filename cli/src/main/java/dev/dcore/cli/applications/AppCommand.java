@@ -23,10 +23,6 @@ import picocli.CommandLine.Command;
     description = "Creates application projects and lists running applications.",
     subcommands = {AppCommand.ListCommand.class, NewCommand.class})
 public final class AppCommand extends CommandGroup {
-  public AppCommand() {
-    super("choose a command: new or list");
-  }
-
   /// `dcore app list`.
   @Command(
       name = "list",

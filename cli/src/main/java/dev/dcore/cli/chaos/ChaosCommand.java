@@ -35,10 +35,6 @@ import picocli.CommandLine.Parameters;
       ChaosCommand.Heal.class
     })
 public final class ChaosCommand extends CommandGroup {
-  ChaosCommand() {
-    super("choose a command: partition, net, disk, pause, kill, restart, random, list or heal");
-  }
-
   /// `dcore chaos partition`.
   @Command(
       name = "partition",

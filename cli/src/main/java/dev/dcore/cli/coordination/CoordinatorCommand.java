@@ -30,10 +30,6 @@ import picocli.CommandLine.Parameters;
       CoordinatorCommand.Import.class
     })
 public final class CoordinatorCommand extends CommandGroup {
-  CoordinatorCommand() {
-    super("choose a command: show, export or import");
-  }
-
   /// `dcore coordinator show`.
   @Command(name = "show", description = "Prints the coordinator and its guarantees.")
   static final class Show extends AskingCommand {

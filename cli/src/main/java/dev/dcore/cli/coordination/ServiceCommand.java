@@ -30,10 +30,6 @@ import picocli.CommandLine.Parameters;
       ServiceCommand.Remove.class
     })
 public final class ServiceCommand extends CommandGroup {
-  ServiceCommand() {
-    super("choose a command: register, list or remove");
-  }
-
   /// Validates a service name before any agent is called.
   private static String service(String service) throws CommandFailed {
     try {

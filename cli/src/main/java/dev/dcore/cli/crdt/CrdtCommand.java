@@ -26,10 +26,4 @@ import picocli.CommandLine.Command;
       ReplicaCommands.Status.class,
       ReplicaCommands.Forget.class
     })
-public final class CrdtCommand extends CommandGroup {
-  CrdtCommand() {
-    super(
-        "choose a command: add, enable, disable, set, insert, put, remove, delete, get, watch, "
-            + "list, status or forget");
-  }
-}
+public final class CrdtCommand extends CommandGroup {}

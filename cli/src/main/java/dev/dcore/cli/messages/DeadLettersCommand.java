@@ -32,10 +32,6 @@ import picocli.CommandLine.Parameters;
       DeadLettersCommand.Delete.class
     })
 public final class DeadLettersCommand extends CommandGroup {
-  DeadLettersCommand() {
-    super("choose a command: list, retry or delete");
-  }
-
   /// `dcore dead-letters list`.
   @Command(name = "list", description = "Lists dead letters and why their delivery failed.")
   static final class ListLetters extends AskingCommand {

@@ -35,10 +35,6 @@ import picocli.CommandLine.Parameters;
       TopicCommand.Delete.class
     })
 public final class TopicCommand extends CommandGroup {
-  TopicCommand() {
-    super("choose a command: list, retention, skip or delete");
-  }
-
   /// `dcore topic list`.
   @Command(
       name = "list",

@@ -49,10 +49,6 @@ import picocli.CommandLine.Parameters;
       QueueCommand.Delete.class
     })
 public final class QueueCommand extends CommandGroup {
-  QueueCommand() {
-    super("choose a command: put, work, take, ack, release, extend, list, retry or delete");
-  }
-
   /// The base class of commands that operate on one queue.
   abstract static class SingleQueueCommand extends AskingCommand {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")

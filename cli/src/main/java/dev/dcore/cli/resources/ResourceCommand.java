@@ -32,10 +32,6 @@ import picocli.CommandLine.Parameters;
       ResourceCommand.Type.class
     })
 public final class ResourceCommand extends CommandGroup {
-  ResourceCommand() {
-    super("choose a command: create, list, explain, move, delete or type");
-  }
-
   /// The base class of the commands that act on a single resource.
   abstract static class SingleResourceCommand extends AskingCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the resource.")

@@ -30,10 +30,6 @@ import picocli.CommandLine.Parameters;
       AccessCommand.Revoke.class
     })
 public final class AccessCommand extends CommandGroup {
-  AccessCommand() {
-    super("choose a command: grant, list or revoke");
-  }
-
   /// `dcore access grant`.
   @Command(
       name = "grant",

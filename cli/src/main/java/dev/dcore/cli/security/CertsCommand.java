@@ -53,10 +53,6 @@ public final class CertsCommand extends CommandGroup {
   private static final String AUTHORITY_EXPIRED =
       Alert.AUTHORITY_EXPIRED.problem("", "") + ": " + Alert.AUTHORITY_EXPIRED.remedy();
 
-  CertsCommand() {
-    super("choose a command: show, renew, revoke, admit, replace-authority, init, issue or client");
-  }
-
   /// Issuing with an expired CA is no error, because the agents still accept its certificates.
   static void warnIfExpired(Authority authority) {
     if (authority.certificate().getNotAfter().toInstant().isBefore(Instant.now())) {

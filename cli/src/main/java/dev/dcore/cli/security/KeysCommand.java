@@ -33,10 +33,6 @@ public final class KeysCommand extends CommandGroup {
   /// Request timeout. It is long because the agent waits for unresponsive members.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  KeysCommand() {
-    super("choose a command: list, install, use or remove");
-  }
-
   /// `dcore keyring list`.
   @Command(name = "list", description = "Lists the keys and the members that have each one.")
   static final class ListKeys extends AskingCommand {

@@ -19,10 +19,6 @@ import picocli.CommandLine.Option;
     },
     subcommands = TokenCommand.Create.class)
 public final class TokenCommand extends CommandGroup {
-  TokenCommand() {
-    super("choose a command: create");
-  }
-
   /// `dcore join-token create`.
   @Command(
       name = "create",

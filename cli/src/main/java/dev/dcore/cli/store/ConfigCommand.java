@@ -44,10 +44,6 @@ import picocli.CommandLine.Parameters;
       ConfigCommand.Purge.class
     })
 public final class ConfigCommand extends CommandGroup {
-  ConfigCommand() {
-    super("choose a command: set, get, list, history, rollback, delete or purge");
-  }
-
   /// The base class of the subcommands that take a key as their first argument.
   abstract static class KeySubcommand extends AskingCommand {
     @Parameters(

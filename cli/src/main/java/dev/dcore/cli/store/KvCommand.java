@@ -54,10 +54,6 @@ import picocli.CommandLine.TypeConversionException;
       KvCommand.Watch.class
     })
 public final class KvCommand extends CommandGroup {
-  KvCommand() {
-    super("choose a command: put, get, delete, cas, list or watch");
-  }
-
   /// `dcore kv put`.
   @Command(
       name = "put",

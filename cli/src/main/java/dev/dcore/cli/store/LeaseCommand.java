@@ -28,10 +28,6 @@ import picocli.CommandLine.Parameters;
       LeaseCommand.ListLeases.class
     })
 public final class LeaseCommand extends CommandGroup {
-  LeaseCommand() {
-    super("choose a command: grant, keep-alive, revoke or list");
-  }
-
   /// `dcore lease grant`.
   @Command(name = "grant", description = "Grants a lease and prints its ID.")
   static final class Grant extends AskingCommand {

@@ -36,10 +36,6 @@ import picocli.CommandLine.Parameters;
 public final class QuorumCommand extends CommandGroup {
   private static final int BAD_REQUEST = 400;
 
-  QuorumCommand() {
-    super("choose a command: show, what-if or set");
-  }
-
   /// Sends the request to the leader if it runs in the local cluster, or else to any agent. The
   /// leader is preferred because only it knows which voters respond.
   private static <Q> QuorumStatus callLeader(

@@ -27,10 +27,6 @@ import picocli.CommandLine.Parameters;
       QuotaCommand.Remove.class
     })
 public final class QuotaCommand extends CommandGroup {
-  QuotaCommand() {
-    super("choose a command: set, list or remove");
-  }
-
   /// `dcore quota set`.
   @Command(name = "set", description = "Sets or changes the quota of a prefix.")
   static final class SetQuota extends AskingCommand {

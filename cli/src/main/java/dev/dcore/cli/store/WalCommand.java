@@ -26,10 +26,6 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {WalCommand.Inspect.class, WalCommand.Verify.class, WalCommand.Salvage.class})
 public final class WalCommand extends CommandGroup {
-  WalCommand() {
-    super("choose a command: inspect, verify or salvage");
-  }
-
   /// The base class of the `wal` subcommands, which locates and inspects the log.
   abstract static class Subcommand implements Callable<Integer> {
     @Mixin Output output = new Output();
