@@ -83,7 +83,7 @@ final class CommandList implements IHelpSectionRenderer {
   /// of all commands would take longer than running a typical command.
   ///
   /// @param type the command's class, or null if a [CommandProvider] supplies the command
-  private record Entry(String name, @Nullable Class<?> type, String... aliases) {}
+  private record Entry(String name, @Nullable Class<?> type) {}
 
   private record Subject(String heading, Entry... commands) {}
 
@@ -153,8 +153,8 @@ final class CommandList implements IHelpSectionRenderer {
           new Subject(
               "Security",
               new Entry("certs", CertsCommand.class),
-              new Entry("join-token", TokenCommand.class, "token"),
-              new Entry("keyring", KeysCommand.class, "keys"),
+              new Entry("join-token", TokenCommand.class),
+              new Entry("keyring", KeysCommand.class),
               new Entry("access", AccessCommand.class),
               new Entry("audit", AuditCommand.class)),
           new Subject(
@@ -176,17 +176,13 @@ final class CommandList implements IHelpSectionRenderer {
               new Entry("version", VersionCommand.class),
               new Entry("completion", CompletionCommand.class)));
 
-  /// Returns this module's commands, keyed by name and by alias, in the order in which `dcore help`
-  /// lists them.
+  /// Returns this module's commands, keyed by name, in the order in which `dcore help` lists them.
   static Map<String, Class<?>> commands() {
     Map<String, Class<?>> commands = new LinkedHashMap<>();
     for (Subject subject : SUBJECTS) {
       for (Entry entry : subject.commands()) {
         if (entry.type() != null) {
           commands.put(entry.name(), entry.type());
-          for (String alias : entry.aliases()) {
-            commands.put(alias, entry.type());
-          }
         }
       }
     }

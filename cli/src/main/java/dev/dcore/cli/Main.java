@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -134,7 +133,7 @@ public final class Main extends HelpOption implements Runnable {
 
   /// Returns a command line with all commands, including those of other modules.
   public static CommandLine commandLine() {
-    CommandLine commandLine = withCommands(new LinkedHashSet<>(COMMANDS.values()));
+    CommandLine commandLine = withCommands(COMMANDS.values());
     for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
       commandLine.addSubcommand(provider.command());
     }

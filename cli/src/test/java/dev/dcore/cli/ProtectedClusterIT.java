@@ -109,15 +109,15 @@ class ProtectedClusterIT {
     underLoad(
         () -> {
           for (int i = 0; i < ROTATIONS; i++) {
-            String number = step("keys", "install").strip();
+            String number = step("keyring", "install").strip();
             String old = String.valueOf(Integer.parseInt(number) - 1);
-            step("keys", "use", number);
-            step("keys", "remove", old);
+            step("keyring", "use", number);
+            step("keyring", "remove", old);
             step("certs", "renew");
           }
           return ROTATIONS;
         });
-    String keys = dcore.run("keys", "list").succeeded().out();
+    String keys = dcore.run("keyring", "list").succeeded().out();
     assertEquals(2, keys.lines().count(), keys);
     assertTrue(keys.contains(" " + AGENTS + " "), keys);
   }
@@ -125,7 +125,7 @@ class ProtectedClusterIT {
   @Test
   @Order(2)
   void aMachineJoinsWithATokenAndIsShutOutWhenItsCertificateIsRevoked() throws Exception {
-    String token = dcore.run("token", "create").succeeded().out();
+    String token = dcore.run("join-token", "create").succeeded().out();
     String seed = dcore.member("n1", "n1").address();
     try (Node stranger =
         Node.builder()

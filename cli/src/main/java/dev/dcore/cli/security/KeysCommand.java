@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 /// `dcore keyring`.
 @Command(
     name = "keyring",
-    aliases = "keys",
     description = {
       "Lists and rotates the keys that encrypt datagrams.",
       "To rotate the key of a running cluster, run `dcore keyring install`, then `dcore "

@@ -12,7 +12,6 @@ import picocli.CommandLine.Option;
 /// `dcore join-token`.
 @Command(
     name = "join-token",
-    aliases = "token",
     description = {
       "Creates tokens that let machines join a secured cluster.",
       "`dcore agent --join HOST:PORT --join-token-file FILE` uses a token to get a certificate."
