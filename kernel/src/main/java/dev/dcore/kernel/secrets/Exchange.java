@@ -83,7 +83,6 @@ final class Exchange {
       if (theirs != local.get()) {
         adopt.accept(local.get().merge(theirs));
         push(peer, local.get().since(theirs));
-        push(peer, local.get().removalsFor(theirs));
       }
       listener.onUpToDate(peer);
       return theirs;

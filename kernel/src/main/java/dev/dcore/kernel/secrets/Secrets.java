@@ -547,20 +547,6 @@ public final class Secrets {
     return new Secrets(result, Math.max(horizon, upTo));
   }
 
-  /// Returns tombstones for the entries that another replica still has, but that were removed and
-  /// compacted here. Members on release 0.2 need these tombstones, because they ignore the horizon
-  /// and would otherwise honour a revoked token forever.
-  Secrets removalsFor(Secrets peer) {
-    SortedMap<String, Entry> removals = new TreeMap<>();
-    for (Entry entry : peer.entries.values()) {
-      if (hasCompacted(entry) && !entry.isCompactable() && !entry.isLiveMark()) {
-        long version = Math.max(horizon, entry.version() + 1);
-        removals.put(entry.name(), new Entry(entry.name(), new byte[0], version, entry.writer()));
-      }
-    }
-    return removals.isEmpty() ? NONE : new Secrets(removals, 0);
-  }
-
   private boolean hasCompacted(Entry entry) {
     return entry.version() <= horizon && entry.isTransient() && !entries.containsKey(entry.name());
   }

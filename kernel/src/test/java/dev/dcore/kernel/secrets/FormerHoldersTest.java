@@ -51,7 +51,6 @@ final class FormerHoldersTest {
 
     assertTrue(cutOff.merge(others).binds("eve"));
     assertTrue(others.merge(cutOff).binds("eve"));
-    assertSame(Secrets.NONE, others.removalsFor(cutOff));
   }
 
   @Test

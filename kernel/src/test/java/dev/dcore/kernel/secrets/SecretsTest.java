@@ -325,21 +325,6 @@ class SecretsTest {
     }
   }
 
-  /// Merging a partial set of entries ignores compaction horizons, which models a version 0.2
-  /// member.
-  @Test
-  void memberWithoutHorizonsLosesWhatWasRemovedAndCompacted() {
-    Secrets away = with(with(Secrets.NONE, "access/gone", "1", N1), "access/kept", "1", N2);
-    Secrets removed = with(away, "access/gone", "", N1);
-    Secrets now = removed.compacted(removed.clock());
-
-    Secrets back = away.merge(now.removalsFor(away));
-
-    assertEquals(Set.of("kept"), back.all("access/").keySet());
-    assertEquals(now.digest(), now.merge(back).digest());
-    assertEquals(0, now.removalsFor(back).tombstones());
-  }
-
   @Test
   void concurrentChangesSurviveACompaction() {
     Secrets all =
