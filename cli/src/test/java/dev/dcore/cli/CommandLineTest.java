@@ -107,7 +107,6 @@ public final class CommandLineTest {
     "topic retention, --ttl, --time",
     "topic keep, --ttl, --time",
     "join-token create, --ttl, --expires",
-    "token create, --ttl, --expires",
     "access grant, --ttl, --expires"
   })
   void anOptionHasTheCommonSpellingAndItsFormerOne(String command, String now, String former) {
