@@ -39,8 +39,6 @@ final class CacheablePicocli {
         Path.of(CommandLine.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Path directory = Files.createDirectories(Path.of(arguments[0]));
     String original = jar.getFileName().toString();
-    // A checkout that an earlier release was built in has a copy under the original's name.
-    Files.deleteIfExists(directory.resolve(original));
     Path copy = directory.resolve(original.replaceFirst("[.]jar$", "-stackmaps.jar"));
     try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar));
         ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(copy))) {

@@ -49,7 +49,7 @@ final class CoordinationOptions {
     return agents.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED);
   }
 
-  /// Returns the id of the cluster's store. Agents of release 0.7 do not tell it.
+  /// Returns the id of the cluster's store. An agent may lack this operation.
   static String storeId(Agents agents) throws CommandFailed, InterruptedException {
     try {
       return agents.call(RemoteApi.ID).store();

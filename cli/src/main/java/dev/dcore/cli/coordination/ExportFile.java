@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 /// Keys and values that are not valid UTF-8 have the encoding `base64`. The last line holds the key
 /// count. Without that line the file is truncated, and nothing is imported.
 ///
-/// Since release 0.3, the last line also holds an upper bound on the fencing tokens issued so far.
-/// A fencing token is a store revision plus an offset, the *base* ([TokenBase]). An import raises
-/// the base, so that tokens keep increasing across the migration.
+/// The last line may also hold an upper bound on the fencing tokens issued so far. A fencing token
+/// is a store revision plus an offset, the *base* ([TokenBase]). An import raises the base, so that
+/// tokens keep increasing across the migration.
 final class ExportFile {
   private static final int PAGE = 500;
   private static final long FORMAT = 1;

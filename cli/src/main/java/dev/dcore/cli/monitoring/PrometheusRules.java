@@ -7,9 +7,6 @@ import dev.dcore.node.monitoring.Alert;
 final class PrometheusRules {
   /// The start of the YAML file, with two hand-written rules. These rules are not in [Alert],
   /// because a single agent's metrics cannot reveal their problems.
-  ///
-  /// Agents before 0.4 do not export `dcore_build_info`. The version rule finds those agents by
-  /// `dcore_phase` instead, and treats them as all running the same version.
   private static final String HEAD =
       """
       groups:
@@ -24,9 +21,7 @@ final class PrometheusRules {
                 summary: "{{ $labels.instance }} does not answer"
                 description: "`dcore status` shows whether it runs; start it again"
             - alert: DcoreMixedVersions
-              expr: >
-                count by (job) (count by (job, version) (
-                dcore_build_info or on (job, instance) dcore_phase)) > 1
+              expr: count by (job) (count by (job, version) (dcore_build_info)) > 1
               for: 1h
               labels:
                 severity: warning

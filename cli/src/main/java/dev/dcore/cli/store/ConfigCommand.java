@@ -289,10 +289,6 @@ public final class ConfigCommand extends CommandGroup {
     private int purgeDeleted() throws CommandFailed, InterruptedException {
       List<Listed> listed =
           agents.callShared(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
-      if (listed.stream().anyMatch(each -> each.version().value() != null)) {
-        throw new CommandFailed(
-            ErrorCode.UNSUPPORTED, "--deleted needs an agent of release 0.6 or later");
-      }
       List<String> purged = new ArrayList<>();
       CommandFailed denied = null;
       for (Listed each : listed) {

@@ -83,18 +83,15 @@ class AlertChecksTest {
 
   @Test
   @Needs("promtool")
-  void bothReportMixedVersionsAlsoOfAgentsWithoutThatMetric() throws Exception {
-    String a = "dcore_phase{job=\"j\",instance=\"a\"} 1\n";
-    String b = "dcore_phase{job=\"j\",instance=\"b\"} 1\n";
+  void bothReportMixedVersions() throws Exception {
     String build = "dcore_build_info{job=\"j\",instance=\"%s\",version=\"%s\"} 1\n";
-    String oneNew = a + b + build.formatted("a", "0.4.0");
+    String one = build.formatted("a", "0.4.0");
     String alert = "DcoreMixedVersions";
 
     assertPromtoolPasses(
-        promtoolCase(alert, a + b, 0)
-            + promtoolCase(alert, oneNew, 1)
-            + promtoolCase(alert, oneNew + build.formatted("b", "0.4.0"), 0)
-            + promtoolCase(alert, oneNew + build.formatted("b", "0.5.0"), 1));
+        promtoolCase(alert, one, 0)
+            + promtoolCase(alert, one + build.formatted("b", "0.4.0"), 0)
+            + promtoolCase(alert, one + build.formatted("b", "0.5.0"), 1));
     assertEquals(Optional.empty(), AlertChecks.versions(Map.of("a", "0.4.0", "b", "0.4.0")));
     String said = AlertChecks.versions(Map.of("a", "0.4.0", "b", "0.2.0")).orElseThrow().sentence();
     assertTrue(said.contains("0.2.0 on b; 0.4.0 on a"), said);

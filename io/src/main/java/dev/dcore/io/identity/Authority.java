@@ -106,9 +106,9 @@ public final class Authority {
     }
   }
 
-  /// Returns the roots that this authority's nodes should trust. Release 0.2 created roots without
-  /// a key identifier, which strict verifiers reject. Such a root is re-signed with the same name,
-  /// key and expiry.
+  /// Returns the roots that this authority's nodes should trust. A stored root may lack a key
+  /// identifier, which strict verifiers reject. Such a root is re-signed with the same name, key
+  /// and expiry.
   List<X509Certificate> trusted(Path directory) throws IOException {
     List<X509Certificate> roots = new ArrayList<>();
     for (X509Certificate each : Pem.certificates(directory.resolve(CERTIFICATE))) {

@@ -4,7 +4,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.RecordCodec;
 
 /// The only message of an [Exchange]: a comparison, a push of changes, or the reply to either.
-/// Fields 3 and 4 are always true, because release 0.7 takes a sender without them for 0.2.
+/// Fields 3 and 4 are always true, because a peer may still read them as capabilities.
 ///
 /// @param digest the digest of all the sender's secrets
 /// @param secrets encoded entries: the changes in a push, or the differing buckets in the reply to

@@ -142,8 +142,7 @@ public final class ConfigurationSession {
       validateUnlessVoting(key, value, enteredByHand);
     }
     long previousNumber = state.inEra(era).decided();
-    // The sign of the id passes `enteredByHand` to the voters. Positive means true, because earlier
-    // releases use only positive ids.
+    // The sign of the id passes `enteredByHand` to the voters. Positive means true.
     long id = (enteredByHand ? 1 : -1) * scheduler.random().nextLong(1, Long.MAX_VALUE);
     long atMillis = scheduler.currentMillis();
     CompletableFuture<Change> decided = new CompletableFuture<>();

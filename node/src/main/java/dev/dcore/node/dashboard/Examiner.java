@@ -175,7 +175,7 @@ final class Examiner {
 
   private static Testimony unanswered(Throwable failure) {
     Throwable cause = Failures.causeOf(failure);
-    // A member without an admin API has no handler, nor has an agent of an earlier release.
+    // A member may have no handler, for example if it has no admin API.
     boolean noHandler = cause instanceof Coded coded && coded.code() == ErrorCode.UNSUPPORTED;
     return new Testimony(null, noHandler ? null : String.valueOf(cause.getMessage()));
   }

@@ -118,7 +118,7 @@ public final class DiskChecks {
     }
   }
 
-  /// Checks the permissions. Earlier releases left their files readable by other users.
+  /// Checks the permissions. Restoring or copying a directory can open it to other users.
   private void checkPermissions() {
     try {
       PrivateFiles.requireOwn(directory);

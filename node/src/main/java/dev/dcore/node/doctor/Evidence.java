@@ -25,7 +25,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What one agent has answered, for [ClusterChecks] to judge. Gathering it uses only operations
-/// that the previous release serves too. Agents also send this record to each other, as JSON.
+/// that every agent serves, also during an upgrade. Agents also send this record to each other, as
+/// JSON.
 ///
 /// @param views null if they were left out
 /// @param details null if the cluster rejects the agent, whose other answers would then wrongly

@@ -156,7 +156,7 @@ public final class Shape {
     }
 
     /// Returns the name under which to look up this field in a JSON object. If the object lacks the
-    /// current name, returns the alias, because older agents send the field only under its alias.
+    /// current name, returns the alias, because an agent may send the field only under its alias.
     String nameIn(Map<?, ?> json) {
       return alias == null || json.containsKey(name) ? name : alias;
     }

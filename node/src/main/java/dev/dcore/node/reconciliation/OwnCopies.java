@@ -32,8 +32,7 @@ final class OwnCopies {
   static final String WRITE = "dcore-edits";
   static final String DELETIONS = "dcore-deletions";
 
-  /// The message name for edits that delete keys. It is separate from [#WRITE] because release 0.2
-  /// would misread a deletion as a write of an empty value.
+  /// The message name for edits that delete keys. It has the same handler as [#WRITE].
   static final String DELETE = "dcore-deleting-edits";
 
   private static final String SHARED_STORE_ERROR = "the member uses a shared store";

@@ -44,8 +44,8 @@ public final class AuthorityChange {
   private static final Duration DRAIN_PAUSE = Duration.ofMillis(500);
 
   /// Maximum number of attempts at the last step, [#TRUST_NEW]. That step closes connections that
-  /// still use an old certificate. A member of an earlier release may still be replying over such a
-  /// connection, so its reply can be lost.
+  /// still use an old certificate. A member may still be replying over such a connection, so its
+  /// reply can be lost.
   private static final int ATTEMPTS = 5;
 
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(20);

@@ -125,7 +125,7 @@ record Grant(
   }
 
   /// Returns whether `dcore dashboard` created this grant. This has to be inferred from the name,
-  /// because up to release 0.4 that command requested an ordinary grant with a generated name.
+  /// because the stored line does not say so.
   boolean isForDashboard() {
     return ends != null && !hasRightsByName() && isDashboardName(name);
   }

@@ -168,8 +168,8 @@ final class Grants {
     }
     replace(name, null, new TreeMap<>());
     // If the name had no grant, this call normally revoked nothing, so report the name as unknown.
-    // The exception is a name that release 0.4 revoked. That release left the name's client
-    // certificates unrestricted, and this call has now restricted them, so it reports success.
+    // The exception is a stored revocation without a marker. It left the name's client certificates
+    // unrestricted, and this call has now restricted them, so it reports success.
     if (existing == null && (alreadyRestricted || Grant.isDashboardName(name))) {
       throw new RequestRefused(404, notFoundMessage);
     }
@@ -308,7 +308,7 @@ final class Grants {
         var _ = raiseStoreVersion(entry + Passes.MARKER_SUFFIX, 1);
       }
     } catch (RequestRefused e) {
-      // Ignore UNSUPPORTED: a store with replicas of an older release does not check versions.
+      // Ignore UNSUPPORTED: a store that is not upgraded yet does not check versions.
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw new RequestRefused(
             500,

@@ -208,7 +208,7 @@ public final class Issuance {
     changes.put(entry, Bytes.utf8(token.kept(expiry)));
     // Record who created the token, so that revoking the creator also revokes the token. This extra
     // entry has the format of a token, with "-" in place of the secret's hash. It cannot be used to
-    // join, but older releases recognise the format and delete the entry when it expires.
+    // join, but is deleted like a token when it expires.
     Pass.find()
         .filter(creator -> !creator.name().equals(Actor.OWNER))
         .ifPresent(creator -> changes.put(entry + "/" + creator.name(), Bytes.utf8("- " + expiry)));

@@ -73,8 +73,8 @@ record MarkFolding(NodeContext context, StoreFeature store) {
                 });
   }
 
-  /// A node that has just started, or is cut off, sees no member of an older release even if there
-  /// are some. A linearizable read shows that it is in touch with its cluster.
+  /// A node that has just started, or is cut off, does not see all members that a fold must ask. A
+  /// linearizable read shows that it is in touch with its cluster.
   private CompletableFuture<?> reachMajority() {
     if (!store.sharesMachines()) {
       return CompletableFuture.completedFuture(true);

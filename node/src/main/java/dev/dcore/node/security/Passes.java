@@ -35,9 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// access/NAME/named   a marker: client certificates for NAME have only the granted rights
 /// ```
 ///
-/// The marker is written when access for a name is granted or revoked. Release 0.4 wrote it only
-/// for grants that were limited to certain prefixes. [Secrets#binds] still knows a name after its
-/// marker was folded.
+/// The marker is written when access for a name is granted or revoked. A stored grant of a whole
+/// role may lack it. [Secrets#binds] still knows a name after its marker was folded.
 ///
 /// A grant can be derived from another grant, its *source*, for example to give a dashboard access.
 /// A derived grant is valid only as long as its source is, and its pass carries the source's name.
@@ -160,7 +159,7 @@ public final class Passes {
   }
 
   /// Returns the validity of the tokens that expire. A grant's version is the time of its creation.
-  /// Older releases used a counter, so their tokens appear to have a long lifetime.
+  /// If a stored version is a counter instead, the token appears to have a long lifetime.
   Stream<Expiry> expiries() {
     return activeGrants()
         .filter(active -> !active.grant.isForDashboard())

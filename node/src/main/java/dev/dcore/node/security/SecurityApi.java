@@ -61,17 +61,10 @@ public final class SecurityApi {
       @Field("The holder's role, or null if access is limited to the listed prefixes.")
           @Nullable Role role,
       @Field("When the token expires, if ever.") @Nullable Instant ends,
-      @Field(value = "The prefixes that the holder may read.", optional = true, since = "0.4")
-          List<String> read,
-      @Field(
-              value = "The prefixes that the holder may read and write.",
-              optional = true,
-              since = "0.4")
+      @Field(value = "The prefixes that the holder may read.", optional = true) List<String> read,
+      @Field(value = "The prefixes that the holder may read and write.", optional = true)
           List<String> write,
-      @Field(
-              value = "For a dashboard's token, the holder of its parent token.",
-              optional = true,
-              since = "0.5")
+      @Field(value = "For a dashboard's token, the holder of its parent token.", optional = true)
           @Nullable String maker) {}
 
   public record GrantAccess(
@@ -89,10 +82,7 @@ public final class SecurityApi {
   public record Granted(
       @Field(flat = true) Holder holder,
       @Field("The token. It is returned only once.") String token,
-      @Field(
-              value = "Warnings about prefixes that are probably mistyped.",
-              optional = true,
-              since = "0.5")
+      @Field(value = "Warnings about prefixes that are probably mistyped.", optional = true)
           List<String> warnings) {}
 
   public record RevokeAccess(String name) {}
@@ -101,8 +91,7 @@ public final class SecurityApi {
       @Field("The holder's name.") String revoked,
       @Field(
               value = "Warnings about access that the holder still has by other means.",
-              optional = true,
-              since = "0.5")
+              optional = true)
           List<String> remains) {}
 
   public static final Endpoint<None, CertificateList> CERTIFICATES =
@@ -159,8 +148,7 @@ public final class SecurityApi {
       List<Certificate> certificates,
       @Field(
               value = "A warning, present only if no live member can sign certificates.",
-              optional = true,
-              since = "0.4")
+              optional = true)
           @Nullable String warning,
       @Field(value = "Whether the certificate of this agent's CA has expired.", since = "0.7")
           boolean authorityExpired) {}

@@ -236,8 +236,8 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
     for (Point point : sweep.points()) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
       json(point).forEach((name, value) -> flatten(name, value, row));
-      // Move the per-region failure columns to the end, so that the columns of earlier releases
-      // keep their positions.
+      // Move the per-region failure columns to the end, because scripts may read the
+      // other columns by position.
       for (String region : point.regions()) {
         String path = "regions." + region + ".failed";
         List.of(path, path + ".margin").forEach(it -> row.put(it, row.remove(it)));

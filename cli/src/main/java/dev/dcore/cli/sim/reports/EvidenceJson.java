@@ -24,14 +24,14 @@ public final class EvidenceJson {
         .with("places", evidence.places());
   }
 
-  /// A result of release 0.5 has only the situations that were reached.
+  /// A result without the field `evidence` has only the situations that were reached.
   public static Evidence read(JsonObject result) throws IOException {
     Evidence evidence = new Evidence();
     readFlags(result.object("shard").object("reached"), evidence::sometimes);
     if (result.containsKey("evidence")) {
       JsonObject json = result.object("evidence");
       for (Count count : Count.values()) {
-        // A result of an earlier release lacks the newer counts.
+        // A count that the result lacks is zero.
         evidence.count(count, json.containsKey(count.field()) ? json.number(count.field()) : 0);
       }
       readFlags(json.object("calls"), evidence::call);
