@@ -1,5 +1,7 @@
 package dev.dcore.io.identity;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.dcore.kernel.base.TypedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -63,7 +65,9 @@ final class Pem {
       throw new IOException("a certificate is truncated");
     }
     try {
-      byte[] bytes = String.join("\n", blocks).getBytes(StandardCharsets.US_ASCII);
+      // It also rejects the spaces that copying adds around lines.
+      String lines = String.join("\n", blocks).lines().map(String::strip).collect(joining("\n"));
+      byte[] bytes = lines.getBytes(StandardCharsets.US_ASCII);
       var found =
           CertificateFactory.getInstance("X.509")
               .generateCertificates(new ByteArrayInputStream(bytes));

@@ -136,7 +136,7 @@ final class CredentialsTest {
     String chain = Files.readString(file);
     String key = Files.readString(directory.resolve("tls.key"));
 
-    Files.writeString(file, "subject=Zürich\n" + key + chain + key);
+    Files.writeString(file, "subject=Zürich\n" + key + chain.replace("\n", " \n  ") + key);
     assertEquals("ec", Credentials.load(directory).node().name());
     String cut = chain.substring(0, chain.indexOf("-----BEGIN") + 200);
     Files.writeString(file, chain + cut + "\n" + chain);
