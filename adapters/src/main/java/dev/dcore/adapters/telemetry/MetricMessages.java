@@ -88,7 +88,7 @@ final class MetricMessages {
 
   private static Collection<KeyValue> attributes(Meter meter) {
     return meter.getId().getTags().stream()
-        .map(tag -> Resources.attribute(tag.getKey(), tag.getValue()))
+        .map(tag -> Telemetry.attribute(tag.getKey(), tag.getValue()))
         .toList();
   }
 

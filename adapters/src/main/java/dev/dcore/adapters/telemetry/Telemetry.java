@@ -8,6 +8,7 @@ import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.logs.v1.LogRecord;
 import io.opentelemetry.proto.logs.v1.SeverityNumber;
 import io.opentelemetry.proto.resource.v1.Resource;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +47,9 @@ public final class Telemetry implements AutoCloseable {
 
   Telemetry(Map<String, Destination> destinations, Map<String, String> attributes, Outbox outbox) {
     this.destinations = destinations;
-    this.resource = Resources.of(attributes);
+    Resource.Builder process = Resource.newBuilder();
+    new TreeMap<>(attributes).forEach((key, value) -> process.addAttributes(attribute(key, value)));
+    this.resource = process.build();
     this.outbox = outbox;
   }
 
@@ -119,10 +123,16 @@ public final class Telemetry implements AutoCloseable {
               .setKind(io.opentelemetry.proto.trace.v1.Span.SpanKind.SPAN_KIND_INTERNAL)
               .setStartTimeUnixNano(nanos(each.at()))
               .setEndTimeUnixNano(nanos(each.at().plus(each.took())));
-      each.attributes()
-          .forEach((key, value) -> span.addAttributes(Resources.attribute(key, value)));
+      each.attributes().forEach((key, value) -> span.addAttributes(attribute(key, value)));
     }
     send(Environment.TRACES, request.build());
+  }
+
+  static KeyValue attribute(String key, String value) {
+    return KeyValue.newBuilder()
+        .setKey(key)
+        .setValue(AnyValue.newBuilder().setStringValue(value))
+        .build();
   }
 
   private static ByteString bytes(String digits) {

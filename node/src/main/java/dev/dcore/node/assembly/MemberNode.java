@@ -49,7 +49,6 @@ import dev.dcore.node.members.ObservedCluster;
 import dev.dcore.node.resources.RoutedRequests;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StoredMachine;
-import dev.dcore.node.tracing.RecordedTraces;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,7 +81,7 @@ public final class MemberNode extends Node {
     store = features.store;
     cluster = new ObservedCluster(context, setup.options().cluster(), features.members);
     chaos = features.chaos.chaos();
-    writeTraces = new RecordedTraces(features.tracing);
+    writeTraces = features.tracing;
   }
 
   /// Returns the implementation of a node, for the modules that need more than its API.

@@ -99,7 +99,7 @@ public final class ClusterChecks {
               ? Finding.wrong("options", each.problem())
               : Finding.note("options", each.problem()));
     }
-    remarks.addAll(TimingChecks.findings(overview));
+    remarks.addAll(StoreChecks.electionTimeouts(overview));
     Map<String, String> versions = new TreeMap<>();
     for (MemberReport member : overview.members()) {
       versions.putIfAbsent(member.name(), member.version());

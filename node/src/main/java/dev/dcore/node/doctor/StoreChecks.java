@@ -1,12 +1,18 @@
 package dev.dcore.node.doctor;
 
+import dev.dcore.node.MemberReport;
+import dev.dcore.node.Overview;
 import dev.dcore.node.diagnostics.Finding;
 import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.StoreTiming;
 import dev.dcore.node.store.Votes;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -153,6 +159,32 @@ public final class StoreChecks {
     // A new leader counts every follower as heard at first.
     stopped.addAll(absent);
     return group == null ? null : Votes.of(group, stopped);
+  }
+
+  /// Checks that all replicas have the same election timeout.
+  static List<Finding> electionTimeouts(Overview overview) {
+    Map<Object, List<String>> membersByTimeout = new LinkedHashMap<>();
+    for (MemberReport member : overview.members()) {
+      MemberReport.Store store = member.store();
+      if (store != null && store.replicated()) {
+        // A member that reports no election timeout uses the default.
+        Object timeout =
+            member.reports().getOrDefault(StoreTiming.STATEMENT, StoreTiming.DEFAULT.text());
+        membersByTimeout.computeIfAbsent(timeout, _ -> new ArrayList<>()).add(member.name());
+      }
+    }
+    if (membersByTimeout.size() < 2) {
+      return List.of();
+    }
+    List<String> groups = new ArrayList<>();
+    membersByTimeout.forEach(
+        (timeout, memberNames) -> groups.add(timeout + " on " + String.join(", ", memberNames)));
+    return List.of(
+        Finding.note(
+            "store",
+            ("the election timeouts differ (%s): this is safe while you roll out a new "
+                    + "value, but afterwards give every agent the same --election-timeout")
+                .formatted(String.join("; ", groups))));
   }
 
   /// Says how to replace a voter that is not running, while a majority is.

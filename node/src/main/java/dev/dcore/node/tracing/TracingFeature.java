@@ -4,6 +4,7 @@ import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.WriteTrace;
 import dev.dcore.node.WriteTrace.Part;
+import dev.dcore.node.WriteTraces;
 import dev.dcore.node.base.TraceContext;
 import dev.dcore.node.base.TraceContext.Parent;
 import dev.dcore.node.context.Feature;
@@ -27,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements [dev.dcore.node.WriteTraces]. After a slow or sampled write has completed, a
-/// background thread fetches its timings from all replicas and assembles a trace. The slowest
-/// recent traces are retained, and sampled ones go to listeners. Thread-safe.
-public final class TracingFeature implements Feature, Served {
+/// Implements [WriteTraces]. After a slow or sampled write has completed, a background thread
+/// fetches its timings from all replicas and assembles a trace. The slowest recent traces are
+/// retained, and sampled ones go to listeners. Thread-safe.
+public final class TracingFeature extends WriteTraces implements Feature, Served {
   private static final Logger LOG = LoggerFactory.getLogger(TracingFeature.class);
 
   private static final int RETAINED_MAX = 20;
@@ -108,7 +109,7 @@ public final class TracingFeature implements Feature, Served {
                 context.name(), slowest().stream().map(TracingApi.Trace::of).toList()));
   }
 
-  /// Returns the slowest writes made through this node in the last ten minutes, slowest first.
+  @Override
   public List<WriteTrace> slowest() {
     synchronized (slowest) {
       expireOld();
@@ -116,8 +117,7 @@ public final class TracingFeature implements Feature, Served {
     }
   }
 
-  /// Passes the traces of sampled writes to a consumer. `share` is the fraction of writes to
-  /// sample. See [dev.dcore.node.WriteTraces#subscribe].
+  @Override
   public Subscription subscribe(double share, Consumer<WriteTrace> consumer) {
     // Drop traces that arrive after the subscription is closed. That can happen because a write's
     // listeners are chosen before its trace is assembled.
