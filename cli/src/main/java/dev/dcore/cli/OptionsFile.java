@@ -87,7 +87,7 @@ final class OptionsFile {
         throw CommandFailed.usage(
             file + " is larger than " + (BYTES_MAX >> 10) + " KiB: name a file with options");
       }
-      return TypedText.decode(bytes, 1);
+      return TypedText.decode(bytes);
     } catch (TypedText.NotUtf8 e) {
       throw CommandFailed.usage(file + ": " + e.getMessage());
     } catch (IOException _) {

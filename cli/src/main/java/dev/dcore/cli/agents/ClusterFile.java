@@ -10,6 +10,7 @@ import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -136,7 +137,7 @@ public record ClusterFile(
     requireOwn(dataDirectory);
     Path file = dataDirectory.resolve(NAME);
     try {
-      return Optional.of(parse(TypedText.read(file)));
+      return Optional.of(parse(TypedText.decode(Files.readAllBytes(file))));
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {

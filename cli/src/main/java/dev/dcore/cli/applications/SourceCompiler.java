@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.TypedText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +107,7 @@ public final class SourceCompiler {
   private static JavaFileObject read(Path source) throws IOException, CommandFailed {
     String text;
     try {
-      text = TypedText.read(source);
+      text = TypedText.decode(Files.readAllBytes(source));
     } catch (TypedText.NotUtf8 e) {
       throw new CommandFailed(source.getFileName() + ": " + e.getMessage(), e);
     }

@@ -382,7 +382,7 @@ public final class AgentCommand implements Callable<Integer> {
       return needsNoToken;
     }
     try {
-      builder.joinToken(TypedText.read(token));
+      builder.joinToken(TypedText.decode(Files.readAllBytes(token)));
       return true;
     } catch (TypedText.NotUtf8 e) {
       throw new CommandFailed(token + ": " + e.getMessage(), e);

@@ -4,6 +4,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,7 @@ final class ServerOptions {
 
   private static String readPassword(Path file) throws CommandFailed {
     try {
-      return TypedText.word(TypedText.read(file));
+      return TypedText.word(TypedText.decode(Files.readAllBytes(file)));
     } catch (TypedText.NotUtf8 e) {
       throw new CommandFailed(file + ": " + e.getMessage(), e);
     } catch (IOException e) {

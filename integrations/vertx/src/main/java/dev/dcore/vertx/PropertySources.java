@@ -118,7 +118,7 @@ final class PropertySources {
         if (in.read() >= 0) {
           throw new IOException("it has more than " + FILE_BYTES_MAX + " bytes");
         }
-        file.load(new StringReader(TypedText.decode(bytes, 1)));
+        file.load(new StringReader(TypedText.decode(bytes)));
       } catch (TypedText.NotUtf8 e) {
         throw new Misconfigured(location + " is not UTF-8 text", "save the file as UTF-8", e);
       } catch (IOException | IllegalArgumentException e) {

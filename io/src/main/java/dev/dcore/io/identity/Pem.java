@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
@@ -163,7 +164,7 @@ final class Pem {
 
   private static String text(Path file) throws IOException {
     try {
-      return TypedText.read(file);
+      return TypedText.decode(Files.readAllBytes(file));
     } catch (AccessDeniedException e) {
       throw new IOException("this user may not read " + file, e);
     } catch (IOException e) {

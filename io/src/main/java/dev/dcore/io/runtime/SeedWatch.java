@@ -122,7 +122,7 @@ final class SeedWatch implements AutoCloseable {
         return seeds;
       }
       int number = 0;
-      for (String line : TypedText.read(file).lines().toList()) {
+      for (String line : TypedText.decode(Files.readAllBytes(file)).lines().toList()) {
         number++;
         String text = TypedText.word(line.replaceFirst("#.*", ""));
         if (!text.isEmpty()) {

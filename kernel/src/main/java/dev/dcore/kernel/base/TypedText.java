@@ -5,10 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
-/// Reads text that users have typed. It must be UTF-8, and may begin with a byte order mark.
+/// Decodes text that users have typed. It must be UTF-8, and may begin with a byte order mark.
 @Internal
 public final class TypedText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -24,9 +22,9 @@ public final class TypedText {
     }
   }
 
-  /// Reads a whole file, as [#decode] does.
-  public static String read(Path file) throws IOException {
-    return decode(Files.readAllBytes(file), 1);
+  /// Decodes a whole file.
+  public static String decode(byte[] bytes) throws NotUtf8 {
+    return decode(bytes, 1);
   }
 
   /// Decodes UTF-8. A zero byte is rejected too, or UTF-16 without a byte order mark would pass.

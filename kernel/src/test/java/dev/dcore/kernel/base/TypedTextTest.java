@@ -11,10 +11,10 @@ class TypedTextTest {
 
   @Test
   void byteOrderMarksAreDropped() throws Exception {
-    assertEquals(TEXT, TypedText.decode(TEXT.getBytes(StandardCharsets.UTF_8), 1));
+    assertEquals(TEXT, TypedText.decode(TEXT.getBytes(StandardCharsets.UTF_8)));
     byte[] twoFiles = ("\ufeff" + TEXT).repeat(2).getBytes(StandardCharsets.UTF_8);
-    assertEquals(TEXT + TEXT, TypedText.decode(twoFiles, 1));
-    assertEquals("", TypedText.decode(new byte[0], 1));
+    assertEquals(TEXT + TEXT, TypedText.decode(twoFiles));
+    assertEquals("", TypedText.decode(new byte[0]));
   }
 
   @Test
@@ -29,7 +29,7 @@ class TypedTextTest {
   private static void assertRefused(int line, byte[] bytes) {
     assertEquals(
         "line " + line + " is not UTF-8 text: save the file as UTF-8",
-        assertThrows(TypedText.NotUtf8.class, () -> TypedText.decode(bytes, 1)).getMessage());
+        assertThrows(TypedText.NotUtf8.class, () -> TypedText.decode(bytes)).getMessage());
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +100,7 @@ public record AdminClient(
 
   /// Reads a token from a file.
   public static String token(Path file) throws IOException {
-    return TypedText.word(TypedText.read(file));
+    return TypedText.word(TypedText.decode(Files.readAllBytes(file)));
   }
 
   /// Returns a copy that waits at most this long for an answer.

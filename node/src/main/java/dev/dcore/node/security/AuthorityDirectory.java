@@ -60,7 +60,8 @@ public record AuthorityDirectory(Path path) {
     // progress, and the node must then keep trusting the old CA too.
     if (!Credentials.areIn(credentials)
         || !Credentials.load(credentials).trusted().containsAll(thisCa)) {
-      Credentials.trustOnly(credentials, TypedText.read(path.resolve(Authority.CERTIFICATE)));
+      Credentials.trustOnly(
+          credentials, TypedText.decode(Files.readAllBytes(path.resolve(Authority.CERTIFICATE))));
     }
     unlink(credentials);
     // Stop using any key that belongs to a different CA.

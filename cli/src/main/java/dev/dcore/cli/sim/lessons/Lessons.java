@@ -47,7 +47,7 @@ public final class Lessons {
     for (String name : BUILT_IN) {
       try (InputStream in = Lessons.class.getResourceAsStream(name + ".md")) {
         lessons.add(
-            Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes(), 1)));
+            Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes())));
       } catch (IOException e) {
         throw new CommandFailed("the lesson " + name + " cannot be read: " + e, e);
       }
@@ -57,7 +57,7 @@ public final class Lessons {
 
   private static String read(Path file) throws IOException, CommandFailed {
     try {
-      return TypedText.read(file);
+      return TypedText.decode(Files.readAllBytes(file));
     } catch (TypedText.NotUtf8 e) {
       throw new CommandFailed(file + ": " + e.getMessage(), e);
     }

@@ -103,7 +103,7 @@ public final class MergeCommand implements Callable<Integer> {
     } else if (Files.size(file) > FILE_BYTES_MAX) {
       throw new IOException("it is too large to be a shard's result");
     }
-    return TypedText.read(file);
+    return TypedText.decode(Files.readAllBytes(file));
   }
 
   /// Returns one report per shard. If the files come from different campaigns, the campaign with

@@ -121,7 +121,7 @@ public final class ScriptCommand implements Callable<Integer> {
 
   private ScriptFile parse(byte[] text) throws CommandFailed {
     try {
-      return new ScriptFile(TypedText.decode(text, 1));
+      return new ScriptFile(TypedText.decode(text));
     } catch (TypedText.NotUtf8 e) {
       throw CommandFailed.usage(name() + ": " + e.getMessage());
     } catch (ScriptFailed e) {

@@ -62,7 +62,7 @@ public final class CompiledSource {
       Path classes = Libraries.temporaryDirectory();
       try {
         SourceCompiler.compileProgram(source, libraries, classes);
-        String text = TypedText.read(source);
+        String text = TypedText.decode(Files.readAllBytes(source));
         Map<String, byte[]> compiled = read(classes);
         return new CompiledSource(
             String.valueOf(source.getFileName()),

@@ -60,7 +60,7 @@ public final class Regions {
       if (bytes.length > FILE_BYTES_MAX) {
         throw new IllegalArgumentException("a table of round trips can have at most 16 MiB");
       }
-      return parse(TypedText.decode(bytes, 1));
+      return parse(TypedText.decode(bytes));
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("there is no file " + file, e);
     } catch (IOException e) {

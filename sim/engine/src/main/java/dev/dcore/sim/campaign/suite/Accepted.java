@@ -48,7 +48,7 @@ record Accepted(List<String> races, List<String> flaky, List<String> skipped) {
   private void read(Path file) {
     List<String> lines;
     try {
-      lines = TypedText.read(file).lines().map(TypedText::word).toList();
+      lines = TypedText.decode(Files.readAllBytes(file)).lines().map(TypedText::word).toList();
     } catch (TypedText.NotUtf8 e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     } catch (IOException e) {
