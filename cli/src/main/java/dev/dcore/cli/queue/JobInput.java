@@ -23,8 +23,7 @@ final class JobInput {
 
   JobInput(InputStream input) {
     // ISO 8859-1 keeps the bytes as they are. Each line is decoded later, so that all jobs before
-    // an
-    // invalid line are returned, and the error has the right line number.
+    // an invalid line are returned, and the error has the right line number.
     this.lines = new BufferedReader(new InputStreamReader(input, ISO_8859_1));
   }
 

@@ -12,6 +12,7 @@ import dev.dcore.node.base.Texts;
 import dev.dcore.node.configuration.ConfigurationApi;
 import dev.dcore.node.configuration.ConfigurationApi.ChangeInfo;
 import dev.dcore.node.configuration.ConfigurationApi.Listed;
+import dev.dcore.node.endpoints.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -44,8 +45,17 @@ import picocli.CommandLine.Parameters;
       ConfigCommand.Purge.class
     })
 public final class ConfigCommand extends CommandGroup {
+  /// The base class of the subcommands. They can call any agent, because all agents share the
+  /// configuration.
+  abstract static class Subcommand extends AskingCommand {
+    final <Q, A> A ask(Endpoint<Q, A> endpoint, Q request)
+        throws CommandFailed, InterruptedException {
+      return agents.callShared(endpoint, request);
+    }
+  }
+
   /// The base class of the subcommands that take a key as their first argument.
-  abstract static class KeySubcommand extends AskingCommand {
+  abstract static class KeySubcommand extends Subcommand {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
@@ -84,7 +94,7 @@ public final class ConfigCommand extends CommandGroup {
                 + " KiB; nothing was changed");
       }
       return output.line(
-          agents.callShared(ConfigurationApi.PUT, new ConfigurationApi.Put(key, user(), bytes)),
+          ask(ConfigurationApi.PUT, new ConfigurationApi.Put(key, user(), bytes)),
           set -> "set " + ShownText.of(key) + ", change " + set.change().number());
     }
 
@@ -125,7 +135,7 @@ public final class ConfigCommand extends CommandGroup {
   static final class Get extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return print(agents.callShared(ConfigurationApi.GET, new ConfigurationApi.Key(key)));
+      return print(ask(ConfigurationApi.GET, new ConfigurationApi.Key(key)));
     }
 
     private int print(ConfigurationApi.Version found) {
@@ -141,12 +151,11 @@ public final class ConfigCommand extends CommandGroup {
 
   /// `dcore config list`.
   @Command(name = "list", description = "Lists all keys and their values, in order.")
-  static final class ListKeys extends AskingCommand {
+  static final class ListKeys extends Subcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
-          agents.callShared(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)),
-          ListKeys::text);
+          ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)), ListKeys::text);
     }
 
     private static String text(ConfigurationApi.Keys listed) {
@@ -172,8 +181,7 @@ public final class ConfigCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.lines(
-          agents.callShared(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)),
-          History::text);
+          ask(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)), History::text);
     }
 
     private static String text(ConfigurationApi.History history) {
@@ -213,8 +221,7 @@ public final class ConfigCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return output.line(
-          agents.callShared(
-              ConfigurationApi.ROLLBACK, new ConfigurationApi.Rollback(key, to, user())),
+          ask(ConfigurationApi.ROLLBACK, new ConfigurationApi.Rollback(key, to, user())),
           result ->
               "rolled back "
                   + ShownText.of(key)
@@ -236,8 +243,7 @@ public final class ConfigCommand extends CommandGroup {
   static final class Delete extends KeySubcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      var deleted =
-          agents.callShared(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user()));
+      var deleted = ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user()));
       if (isOnlyChangeInHistory(deleted.change())) {
         System.err.println(
             "warning: the store or a quota was full, so the key's history is removed too");
@@ -247,10 +253,7 @@ public final class ConfigCommand extends CommandGroup {
 
     private boolean isOnlyChangeInHistory(ChangeInfo deletion) throws InterruptedException {
       try {
-        return agents
-            .callShared(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key))
-            .changes()
-            .stream()
+        return ask(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)).changes().stream()
             .allMatch(each -> each.version().change().equals(deletion));
       } catch (CommandFailed _) {
         return false; // The deletion has succeeded, so the command must too.
@@ -265,7 +268,7 @@ public final class ConfigCommand extends CommandGroup {
         "Permanently deletes a key's history, to free space.",
         "The current value is kept."
       })
-  static final class Purge extends AskingCommand {
+  static final class Purge extends Subcommand {
     record PurgedKeys(List<String> keys) {}
 
     @Parameters(
@@ -287,15 +290,13 @@ public final class ConfigCommand extends CommandGroup {
     }
 
     private int purgeDeleted() throws CommandFailed, InterruptedException {
-      List<Listed> listed =
-          agents.callShared(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
+      List<Listed> listed = ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
       List<String> purged = new ArrayList<>();
       CommandFailed denied = null;
       for (Listed each : listed) {
         String name = each.version().change().key();
         try {
-          if (agents.callShared(ConfigurationApi.PURGE, new ConfigurationApi.Key(name)).removed()
-              > 0) {
+          if (ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(name)).removed() > 0) {
             purged.add(name);
           }
         } catch (CommandFailed e) {
@@ -317,7 +318,7 @@ public final class ConfigCommand extends CommandGroup {
 
     private int purge(String key) throws CommandFailed, InterruptedException {
       return output.line(
-          agents.callShared(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
+          ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
           result ->
               "removed %s %s of %s"
                   .formatted(

@@ -351,8 +351,7 @@ public record AdminClient(
       Response response = response(socket);
       String body = response.text();
       // Do not reuse the connection after a request with a body was rejected, because the server
-      // may not
-      // have read the body.
+      // may not have read the body.
       boolean reusable =
           response.keepsAlive()
               && response.hasLength()
