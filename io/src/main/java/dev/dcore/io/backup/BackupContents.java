@@ -53,10 +53,7 @@ public final class BackupContents {
     BackupContents contents = new BackupContents();
     contents.version = BackupFormat.read(in, contents::readChunk).version();
     if (contents.version == BackupFormat.STORE_ONLY) {
-      contents.missingParts.add(
-          BackupExtras.lacking(
-              "revocations, grants and the replicated data types",
-              "it has the format of release 0.3 and earlier, which holds only the store"));
+      contents.missingParts.add(BackupFormat1Reader.LACKING);
     } else if (contents.dataTypes.isPartial()) {
       contents.missingParts.add(
           BackupExtras.lacking(

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A file without its last end marker is incomplete. Only an [EtcdTrailer] may follow that marker.
 public final class BackupFormat {
-  /// The format of releases 0.1 to 0.3, which holds only the store.
+  /// The format that holds only the store; see [BackupFormat1Reader].
   public static final int STORE_ONLY = 1;
 
   /// The format that also holds revocations, grants and the replicated data types.
@@ -53,10 +53,6 @@ public final class BackupFormat {
   private static final int HEADER_BYTES = 24;
   private static final int END = 0;
   private static final int CHUNK_BYTES = 256 << 10;
-
-  /// Format 1 has no guard to protect a chunk's length. A length above this limit is therefore
-  /// accepted only if the file has that many bytes left.
-  private static final int CHUNK_BYTES_MAX = 64 << 20;
 
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -121,9 +117,8 @@ public final class BackupFormat {
   /// @throws IOException if the file is not a backup, or its beginning is damaged
   public static long storeId(Path file) throws IOException {
     try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
-      boolean guarded = header(in).version() != STORE_ONLY;
-      Reader reader = new Reader(in, guarded);
-      while (guarded && reader.next(Section.EXTRAS) != null) {
+      Reader reader = reader(header(in), in);
+      while (reader.sections().contains(Section.EXTRAS) && reader.next(Section.EXTRAS) != null) {
         // The extras come first, and say nothing about the store.
       }
       StoredState.Reader store = new StoredState.Reader();
@@ -165,9 +160,8 @@ public final class BackupFormat {
     DataInputStream in = new DataInputStream(trailer.reading(buffered));
     try {
       Header header = header(in);
-      boolean guarded = header.version() != STORE_ONLY;
-      Reader reader = new Reader(in, guarded);
-      for (Section section : guarded ? List.of(Section.values()) : List.of(Section.STORE)) {
+      Reader reader = reader(header, in);
+      for (Section section : reader.sections()) {
         reader.section(section, chunks);
       }
       if (!trailer.accepts(buffered)) {
@@ -179,6 +173,10 @@ public final class BackupFormat {
     } catch (MalformedFrame e) {
       throw new IOException("the backup cannot be read: " + e.reason(), e);
     }
+  }
+
+  private static Reader reader(Header header, DataInputStream in) {
+    return header.version() == STORE_ONLY ? new BackupFormat1Reader(in) : new Reader(in);
   }
 
   private static IOException incomplete(EOFException cause) {
@@ -255,14 +253,22 @@ public final class BackupFormat {
     }
   }
 
-  private static final class Reader {
-    private final DataInputStream in;
-    private final boolean guarded;
+  /// Reads the sections that follow the header.
+  static class Reader {
+    final DataInputStream in;
     private int chunks;
 
-    Reader(DataInputStream in, boolean guarded) {
+    Reader(DataInputStream in) {
       this.in = in;
-      this.guarded = guarded;
+    }
+
+    List<Section> sections() {
+      return List.of(Section.values());
+    }
+
+    /// Reads the rest of a chunk's header, and returns whether its length can be trusted.
+    boolean verifyLength(Section section, int length) throws IOException {
+      return in.readInt() == guard(section, length);
     }
 
     void section(Section section, Chunks to) throws IOException, MalformedFrame {
@@ -276,11 +282,7 @@ public final class BackupFormat {
       int length = in.readInt();
       int count = in.readInt();
       int checksum = in.readInt();
-      boolean validLength =
-          guarded
-              ? in.readInt() == guard(section, length)
-              : length <= CHUNK_BYTES_MAX || length <= in.available();
-      if (!validLength || length < 0) {
+      if (!verifyLength(section, length) || length < 0) {
         throw damaged();
       }
       if (length == END) {

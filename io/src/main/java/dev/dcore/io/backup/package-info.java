@@ -1,6 +1,6 @@
 /// Reads and writes backup files. Start with [BackupFormat], which defines the file layout.
 /// [BackupExtras] holds the parts other than the key-value store, and [BackupContents] verifies and
-/// summarises a file.
+/// summarises a file. [BackupFormat1Reader] reads old backups.
 ///
 /// Invariant: this package never writes a cluster key, a token or a private key.
 @NullMarked
