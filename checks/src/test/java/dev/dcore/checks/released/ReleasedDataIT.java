@@ -324,6 +324,14 @@ class ReleasedDataIT {
     }
   }
 
+  @Test
+  void anAgentsOwnStoreOfTheFirstReleaseIsRebuiltFromItsLog() throws Exception {
+    try (Recording recording = new Recording(directory).unpack("0.1/own")) {
+      Files.delete(recording.directory().resolve("n1/checkpoint/0000000002.manifest"));
+      assertKeys("0.1/own", keys(recording.start()), Set.of());
+    }
+  }
+
   private static void restore(Recording recording, String backup) throws Exception {
     recording.close();
     new Dcore(recording.directory()).run("restore", Recording.file(backup).toString()).succeeded();

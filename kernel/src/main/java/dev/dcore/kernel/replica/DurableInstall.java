@@ -3,6 +3,7 @@ package dev.dcore.kernel.replica;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.migration.StandaloneStoreFormat1;
 import dev.dcore.kernel.persistence.log.Log;
 import dev.dcore.kernel.persistence.log.LogInput;
 import java.time.Duration;
@@ -130,19 +131,14 @@ final class DurableInstall {
         }
       }
       case TRUNCATING_PREFIX -> {
-        // If the store was migrated from the legacy format, the log may still hold its old records
-        // under another stream id. Remove those records first.
-        if (LegacyStore.isIn(log)) {
-          if (log.acceptsTruncation(LegacyStore.STREAM)) {
-            long lastLegacyIndex = log.lastIndex(LegacyStore.STREAM);
-            disk.toLog(new LogInput.TruncatePrefix(LegacyStore.STREAM, lastLegacyIndex), nowNanos);
-            return true;
-          }
-        } else if (log.lastIndex(stream) < log.firstIndex(stream)) {
+        // The checkpoints also replace the records of a store that was just converted.
+        int next = StandaloneStoreFormat1.isIn(log) ? StandaloneStoreFormat1.STREAM : stream;
+        if (log.lastIndex(next) < log.firstIndex(next)) {
           stage = Stage.APPENDING_MARKER;
-        } else if (log.acceptsTruncation(stream)) {
-          disk.toLog(new LogInput.TruncatePrefix(stream, log.lastIndex(stream)), nowNanos);
-          stage = Stage.APPENDING_MARKER;
+        } else if (log.acceptsTruncation(next)) {
+          disk.toLog(new LogInput.TruncatePrefix(next, log.lastIndex(next)), nowNanos);
+          stage = next == stream ? Stage.APPENDING_MARKER : stage;
+          return true;
         }
       }
       case APPENDING_MARKER -> {

@@ -20,6 +20,7 @@ import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.LogEffect;
 import dev.dcore.kernel.persistence.log.LogIdentity;
 import dev.dcore.kernel.persistence.log.LogInput;
+import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
@@ -62,7 +63,12 @@ final class GroupDisk {
   interface Listener {
     /// Called when the storage backend holds the newest intact checkpoint. The backend is empty if
     /// there is no such checkpoint.
-    void onStateLoaded();
+    ///
+    /// @param index the log index of the checkpoint's last entry
+    void onStateLoaded(long index);
+
+    /// Called at once, while the log is being read, for each record that is not Raft's.
+    void onOtherRecord(LogRecord record);
 
     /// Called when all files are open and the log has been read.
     ///
@@ -136,10 +142,6 @@ final class GroupDisk {
 
   /// The *position* (applied index) of the state that was loaded from a checkpoint at startup.
   private long loadedPosition;
-
-  /// The log index of the checkpoint that was loaded at startup. It differs from `loadedPosition`
-  /// only in a [LegacyStore].
-  private long loadedIndex;
 
   /// The highest index that every retained checkpoint includes. The log may be compacted up to it.
   private long compactableIndex;
@@ -283,7 +285,8 @@ final class GroupDisk {
 
   private void salvage() {
     SalvagedLog salvagedLog =
-        new SalvagedLog(disk, logConfig, identity, ballots.saved(), loadedIndex, this::onSalvaged);
+        new SalvagedLog(
+            disk, logConfig, identity, ballots.saved(), loadedPosition, this::onSalvaged);
     salvaged = salvagedLog;
     salvagedLog.begin();
   }
@@ -315,11 +318,6 @@ final class GroupDisk {
 
   Log log() {
     return log;
-  }
-
-  /// Returns a reader for an unreplicated, node-local store that an earlier release wrote.
-  LegacyStore legacyStore(OrderedBytes bytes) {
-    return new LegacyStore(disk, log, bytes, loadedIndex);
   }
 
   /// Returns why the files are read-only, or null if they are writable. They are read-only if the
@@ -641,12 +639,12 @@ final class GroupDisk {
       return true;
     }
     EntryLoader activeLoader = loader;
-    if (activeLoader != null && activeLoader.replay().ended()) {
+    if (activeLoader != null && activeLoader.ended()) {
       loader = null;
-      ReplicaFailure failure = activeLoader.replay().failure();
+      ReplicaFailure failure = activeLoader.failure();
       if (failure == null) {
         listener.onLogRead(nowNanos, activeLoader.entries(), logSuspect);
-      } else if (activeLoader.replay().readFailed()) {
+      } else if (activeLoader.readFailed()) {
         listener.onFailed(failure.asTransitory());
       } else {
         replaceLog(nowNanos, failure);
@@ -669,7 +667,7 @@ final class GroupDisk {
         listener.onAcknowledged(nowNanos, through);
       }
       case LogEffect.Corrupt(String file, long offset, long sequence, String reason) ->
-          replaceLog(nowNanos, StreamReplay.damage(file, offset, sequence, reason));
+          replaceLog(nowNanos, EntryLoader.damage(file, offset, sequence, reason));
       case LogEffect.Refused(String reason) when hasDiskFailed ->
           failWrite("the log cannot be opened (" + reason + ")");
       case LogEffect.Refused(String reason) -> fail(reason);
@@ -730,9 +728,10 @@ final class GroupDisk {
         return;
       }
     }
-    EntryLoader newLoader = new EntryLoader(disk, log, terms, loadedPosition, keptBytesMax);
+    EntryLoader newLoader =
+        new EntryLoader(disk, log, terms, loadedPosition, keptBytesMax, listener::onOtherRecord);
     loader = newLoader;
-    newLoader.replay().begin(nowNanos);
+    newLoader.readNext(nowNanos);
   }
 
   private void onCheckpoint(long nowNanos, CheckpointEffect effect) {
@@ -744,8 +743,7 @@ final class GroupDisk {
           note(damage + "; an earlier checkpoint and the log are used instead");
         }
         loadedPosition = found.position();
-        loadedIndex = found.index();
-        listener.onStateLoaded();
+        listener.onStateLoaded(found.index());
         openLog(nowNanos);
       }
       case CheckpointEffect.Unlisted unlisted -> failWrite(unlisted.sentence());

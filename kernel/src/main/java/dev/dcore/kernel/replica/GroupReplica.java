@@ -25,6 +25,7 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.SharedDisk;
+import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.replica.SnapshotInstaller.Progress;
 import dev.dcore.kernel.restore.Era;
@@ -503,7 +504,6 @@ public final class GroupReplica {
     long nowNanos = driver.nowNanos();
     return log.endBatch(nowNanos)
         || disk.handleNextEvent(nowNanos)
-        || advanceMigration(nowNanos)
         || advanceInstall(nowNanos)
         || reportFatalFailure();
   }
@@ -625,14 +625,6 @@ public final class GroupReplica {
       case Recovery.Next.Wait _ -> {}
       case Recovery.Next.Fail(ReplicaFailure failure) -> stop(failure);
     }
-  }
-
-  private boolean advanceMigration(long nowNanos) {
-    Recovery.Next next = recovery.finishMigration();
-    if (next != null) {
-      onRecoveryStep(nowNanos, next);
-    }
-    return next != null;
   }
 
   /// Makes the recovered state durable. If the disk is full, stops the replica instead, but keeps
@@ -771,8 +763,13 @@ public final class GroupReplica {
   /// Routes the events of the replica's files.
   private final class DiskListener implements GroupDisk.Listener {
     @Override
-    public void onStateLoaded() {
-      recovery.onCheckpointLoaded();
+    public void onStateLoaded(long index) {
+      recovery.onCheckpointLoaded(index);
+    }
+
+    @Override
+    public void onOtherRecord(LogRecord record) {
+      recovery.onOtherRecord(record);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.migration.StandaloneStoreFormat1;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointConfig;
@@ -166,14 +167,14 @@ public final class GroupRestore {
       case CheckpointEffect.Operation _ ->
           Invariant.check(false, "disk operations must not be queued");
       case CheckpointEffect.Loaded _ -> {
-        LegacyStore.migrate(backend);
+        StandaloneStoreFormat1.convert(backend);
         found = state().boundary(voters);
         if (loadBackup == null) {
           checkpointsLeft = 0;
           return;
         }
         loadBackup.run();
-        LegacyStore.migrate(backend);
+        StandaloneStoreFormat1.convert(backend);
         GroupState state = state();
         if (stagesOnly) {
           state.stage();

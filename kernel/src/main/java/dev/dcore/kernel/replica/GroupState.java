@@ -7,6 +7,7 @@ import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.Raft;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.migration.StandaloneStoreFormat1;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
@@ -65,10 +66,6 @@ final class GroupState {
   private static final String TAKEN_OVER = "taken-over";
 
   private static final byte[] EMPTY = {};
-
-  /// Upper bound on terms. Every encoded term therefore starts with a zero byte; see
-  /// [#isGroupFormat].
-  private static final long TERMS_MAX = 1L << 56;
 
   private final OrderedBytes bytes;
   private final StateMachine machine;
@@ -216,18 +213,6 @@ final class GroupState {
             : Configuration.decode(configuration));
   }
 
-  /// Whether the state has the current format, rather than that of a [LegacyStore]. The test is
-  /// whether it has a valid term record. A legacy store may hold a user's text under the same key,
-  /// but text does not begin with a zero byte, whereas every encoded term does.
-  static boolean isGroupFormat(StateView state) {
-    byte[] term = ReplicatedState.system(state, TERM);
-    if (term == null || term.length != Long.BYTES) {
-      return false;
-    }
-    long number = Bytes.getLong(term, 0);
-    return number > 0 && number < TERMS_MAX;
-  }
-
   /// Turns the state, which may be empty, into a node's own store.
   void beginOwnStore(NodeId self) {
     // Write the records atomically. With only some of them, the state would be mistaken for another
@@ -241,7 +226,7 @@ final class GroupState {
 
   /// Returns whether the state is a node's unreplicated store and has the current format.
   static boolean own(StateView state) {
-    return isGroupFormat(state) && ReplicatedState.system(state, OWN) != null;
+    return StandaloneStoreFormat1.isGroupState(state) && ReplicatedState.system(state, OWN) != null;
   }
 
   boolean own() {

@@ -67,11 +67,7 @@ record RecoveredLog(
   }
 
   private static RecoveredLog failed(Boundary checkpoint, long first) {
-    return new RecoveredLog(checkpoint, List.of(), false, gapBefore(first));
-  }
-
-  static ReplicaFailure gapBefore(long firstIndex) {
-    return ReplicaFailure.of(
-        "no intact checkpoint reaches entry " + firstIndex + ", where the log begins");
+    String reason = "no intact checkpoint reaches entry " + first + ", where the log begins";
+    return new RecoveredLog(checkpoint, List.of(), false, ReplicaFailure.of(reason));
   }
 }

@@ -4,6 +4,8 @@ import dev.dcore.kernel.consensus.Ballot;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.migration.StandaloneStoreFormat1;
+import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.restore.Era;
 import dev.dcore.kernel.runtime.GroupConfig;
 import java.util.List;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The following cases are checked in order, and each results in a [Next] step:
 ///
 /// 1. The directory holds a different kind of store than the configured one: fail.
-/// 2. The node's own store does not exist yet, or has the legacy format: wait until it is created
-///    or migrated, then install it.
+/// 2. The node's own store does not exist yet, or is a [StandaloneStoreFormat1]: create or convert
+///    it, then install it.
 /// 3. The directory holds a staged backup: begin its era, then install it with a first ballot.
 ///    Likewise if a crash interrupted a takeover before its ballot was saved.
 /// 4. There is a gap between the checkpoint and the log: replace the log, then decide again.
@@ -41,7 +43,7 @@ final class Recovery {
     /// Like [Install], but also save the first ballot of a restored group.
     record InstallFirst(Boundary boundary, GroupOrigin origin) implements Next {}
 
-    /// Wait for the disk to finish replacing the log or replaying a legacy store.
+    /// Wait for the disk to finish replacing the log.
     record Wait() implements Next {}
 
     record Fail(ReplicaFailure failure) implements Next {}
@@ -64,8 +66,8 @@ final class Recovery {
   /// The era with which a staged backup begins.
   private Era era = Era.NONE;
 
-  /// The legacy store whose log is being replayed, if any.
-  private @Nullable LegacyStore migration;
+  /// The node's own store while its log is replayed, if it may have the old format.
+  private @Nullable StandaloneStoreFormat1 oldStore;
 
   /// Whether entries that this node has acknowledged may be missing at the end of the log.
   private boolean logSuspect;
@@ -100,13 +102,31 @@ final class Recovery {
     era = decided;
   }
 
-  /// Loads the state once the backend holds the newest checkpoint. A checkpoint in the legacy
-  /// format is skipped here, and loaded after its migration.
-  void onCheckpointLoaded() {
-    if (!LegacyStore.isFormatOf(state.backend())) {
+  /// Loads the state once the backend holds the newest checkpoint. A checkpoint in the old format
+  /// is loaded only after its conversion.
+  ///
+  /// @param index the log index of the checkpoint's last entry
+  void onCheckpointLoaded(long index) {
+    boolean old = StandaloneStoreFormat1.isIn(state.backend());
+    if (!old) {
       state.reload();
       onStateReplaced.run();
     }
+    if (lacksOwnStore() && (old || disk.origin() == null)) {
+      oldStore = new StandaloneStoreFormat1(state.backend(), index);
+    }
+  }
+
+  void onOtherRecord(LogRecord record) {
+    if (oldStore != null && record.stream() == StandaloneStoreFormat1.STREAM) {
+      oldStore.replay(record);
+    }
+  }
+
+  /// Whether the node is configured with its own store, but has none in the current format.
+  private boolean lacksOwnStore() {
+    GroupOrigin saved = disk.origin();
+    return ownStore && !state.own() && (saved == null || !saved.own());
   }
 
   /// Decides how to start, once all files have been read.
@@ -115,20 +135,21 @@ final class Recovery {
   Next onLogRead(long nowNanos, List<Entry> entries, boolean suspect) {
     logSuspect = suspect;
     GroupOrigin saved = disk.origin();
-    boolean legacy =
-        LegacyStore.isFormatOf(state.backend()) || (saved == null && LegacyStore.isIn(disk.log()));
-    if (!ownStore && (legacy || state.own())) {
+    boolean old =
+        StandaloneStoreFormat1.isIn(state.backend())
+            || (saved == null && StandaloneStoreFormat1.isIn(disk.log()));
+    if (!ownStore && (old || state.own())) {
       return new Next.Fail(
           ReplicaFailure.haltingNode(
               "this directory holds a standalone store, which a replica would overwrite:"
                   + " start the node without --expect and --voters to use that store, or with an"
                   + " empty directory to create a replica"));
     }
-    if (ownStore && !state.own() && (saved == null || !saved.own())) {
+    if (lacksOwnStore()) {
       boolean hasVoted = !disk.ballot().equals(Ballot.NONE);
       boolean empty = state.position() == 0 && saved == null && !hasVoted && entries.isEmpty();
-      return legacy || empty
-          ? beginMigration(nowNanos)
+      return old || empty
+          ? beginOwnStore()
           : new Next.Fail(
               ReplicaFailure.haltingNode(
                   "this directory holds a replica of a replicated store: start the node with the"
@@ -235,28 +256,15 @@ final class Recovery {
     return new Next.InstallFirst(first, origin);
   }
 
-  /// Starts migrating a store from the legacy format. A new unreplicated store is created the same
-  /// way, by treating it as an empty legacy store.
-  private Next beginMigration(long nowNanos) {
-    LegacyStore legacy = disk.legacyStore(state.backend());
-    migration = legacy;
-    legacy.begin(nowNanos);
-    return new Next.Wait();
-  }
-
-  /// Converts the legacy store, once its log is replayed.
-  ///
-  /// @return null if there is no migration, or its replay is still running
-  @Nullable Next finishMigration() {
-    LegacyStore legacy = migration;
-    if (legacy == null || !legacy.ended()) {
-      return null;
+  /// Creates the node's own store: an empty one, or one with the keys of the old store.
+  private Next beginOwnStore() {
+    long lastIndex = disk.log().lastIndex(StandaloneStoreFormat1.STREAM);
+    String failure = oldStore == null ? null : oldStore.failure(lastIndex);
+    oldStore = null;
+    if (failure != null) {
+      return new Next.Fail(ReplicaFailure.of(failure));
     }
-    migration = null;
-    if (legacy.failure() != null) {
-      return new Next.Fail(legacy.failure());
-    }
-    LegacyStore.migrate(state.backend());
+    StandaloneStoreFormat1.convert(state.backend());
     state.reload();
     state.beginOwnStore(self);
     onStateReplaced.run();

@@ -3,6 +3,7 @@ package dev.dcore.kernel.replica;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.QuorumPolicy;
+import dev.dcore.kernel.migration.StandaloneStoreFormat1;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
@@ -23,8 +24,8 @@ import java.util.function.Consumer;
 /// @param keys the number of user keys, not counting the records for sessions, leases and voters
 @Internal
 public record StoredState(long position, boolean confirmed, boolean replicated, long keys) {
-  /// Summarizes a state. `groupFormat` is false if the state has the legacy layout, which older
-  /// releases used for unreplicated stores.
+  /// Summarizes a state. `groupFormat` is false if the state is empty, or is a
+  /// [StandaloneStoreFormat1].
   private static StoredState of(StateView state, boolean groupFormat) {
     // An unconfirmed backup contains a marker, and writing the marker advanced the state's
     // position. The marker holds the original position. It is 0 here if there is no marker.
@@ -53,7 +54,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
       StateView state = new StateStore(bytes).latest();
       if (!firstPartRead) {
         firstPartRead = true;
-        groupFormat = GroupState.isGroupFormat(state);
+        groupFormat = StandaloneStoreFormat1.isGroupState(state);
         summary = of(state, groupFormat);
         boundary = groupFormat ? GroupState.boundary(state, List.of()) : boundary;
         storeId = groupFormat ? Lineage.storeId(state) : Lineage.UNKNOWN;

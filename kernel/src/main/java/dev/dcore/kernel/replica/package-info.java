@@ -71,6 +71,8 @@
 /// 5. The leader commits a no-op entry, and [GroupProposer#onWoken] proposes the command version
 ///    that the voters support.
 ///
+/// Old stored formats are listed in `kernel.migration`.
+///
 /// A restore uses [GroupRestore] while the node is stopped. [EraExchange] and [Succession] move the
 /// replicas that were not restored into the new group.
 @NullMarked

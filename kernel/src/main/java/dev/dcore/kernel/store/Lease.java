@@ -56,7 +56,7 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
     return decode(LeaseKind.idOf(record.key()), record.value());
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     return encode(null, null);
   }
 

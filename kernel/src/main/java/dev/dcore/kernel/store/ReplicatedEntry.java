@@ -68,47 +68,30 @@ public record ReplicatedEntry(long nowNanos, Operation operation) {
           .build();
 
   public byte[] encode() {
-    return encode(OPERATIONS, nowNanos, operation);
+    byte[] bytes = OPERATIONS.encode(operation, HEADER_BYTES, 0).bytes();
+    bytes[0] = VERSION;
+    bytes[1] = (byte) OPERATIONS.typeOf(operation);
+    Bytes.putLong(bytes, TIME_OFFSET, nowNanos);
+    return bytes;
   }
 
   /// Decodes a log entry.
   ///
   /// @throws UnknownCommand if the bytes are not a valid entry. No other exception is thrown.
   public static ReplicatedEntry decode(byte[] bytes) throws UnknownCommand {
-    Operation operation = decode(OPERATIONS, "operation", bytes);
-    return new ReplicatedEntry(nowNanos(bytes), operation);
-  }
-
-  /// Encodes the entry header, followed by `message`. It accepts any message table, because
-  /// [KvEntry] uses the same header.
-  static <M> byte[] encode(MessageTable<M> table, long nowNanos, M message) {
-    byte[] bytes = table.encode(message, HEADER_BYTES, 0).bytes();
-    bytes[0] = VERSION;
-    bytes[1] = (byte) table.typeOf(message);
-    Bytes.putLong(bytes, TIME_OFFSET, nowNanos);
-    return bytes;
-  }
-
-  /// Returns the time of an entry that [#decode] has accepted.
-  static long nowNanos(byte[] bytes) {
-    return Bytes.getLong(bytes, TIME_OFFSET);
-  }
-
-  /// Checks the header, and decodes the message that follows it.
-  ///
-  /// @param kindName what to call the table's messages in an error message, such as `operation`
-  static <M> M decode(MessageTable<M> table, String kindName, byte[] bytes) throws UnknownCommand {
     if (bytes.length < HEADER_BYTES) {
       throw new UnknownCommand("an entry of " + bytes.length + " bytes is too short");
     }
     int version = bytes[0];
     int type = Byte.toUnsignedInt(bytes[1]);
-    if (version != VERSION || !table.knows(type)) {
+    if (version != VERSION || !OPERATIONS.knows(type)) {
       throw new UnknownCommand(
-          kindName + " " + type + " of version " + version + " is unknown; a newer dcore wrote it");
+          "operation " + type + " of version " + version + " is unknown; a newer dcore wrote it");
     }
     try {
-      return table.decode(type, new Slice(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES));
+      Slice message = new Slice(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+      return new ReplicatedEntry(
+          Bytes.getLong(bytes, TIME_OFFSET), OPERATIONS.decode(type, message));
     } catch (MalformedFrame e) {
       throw new UnknownCommand("an entry cannot be read: " + e.reason());
     }

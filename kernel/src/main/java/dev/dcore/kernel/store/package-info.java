@@ -33,7 +33,6 @@
 /// | leases, as in etcd's lessor | [Lease], [LeaseDeadlines], [KvCompanion] |
 /// | etcd's own requests | [EtcdCommands], [EtcdQueries], [EtcdReads] |
 /// | limits | [StoreLimits], [HistoryLimits], [KvResultSize]; [QuotaMachine] and [QuotaLedger] for quotas |
-/// | migration of the former standalone store | [KvStateMachine], [KvEntry], [FormerKeys] |
 ///
 /// ## Watches
 ///

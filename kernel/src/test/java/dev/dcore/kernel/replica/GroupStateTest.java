@@ -11,6 +11,7 @@ import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.migration.StandaloneStoreFormat1;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;
@@ -29,7 +30,7 @@ class GroupStateTest {
     MemoryBytes bytes = new MemoryBytes();
     state(bytes).apply(new Entry(1, 7, Entry.Kind.NOOP, new byte[0]));
 
-    assertFalse(LegacyStore.isFormatOf(bytes));
+    assertFalse(StandaloneStoreFormat1.isIn(bytes));
   }
 
   @Test

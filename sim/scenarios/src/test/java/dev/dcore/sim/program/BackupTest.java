@@ -13,14 +13,13 @@ import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
+import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.restore.EraClock;
-import dev.dcore.kernel.store.KvCommand;
-import dev.dcore.kernel.store.KvEntry;
 import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.store.KvStateMachine;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.store.ReadLevel;
@@ -381,10 +380,11 @@ class BackupTest {
   void aBackupOfAnEarlierReleasesOwnStoreIsRestored() throws Exception {
     Path backup = directory.resolve("backup");
     StateStore store = new StateStore(new MemoryBytes());
-    KvStateMachine machine = new KvStateMachine(store);
     byte[] mortal = {'s'};
-    machine.apply(7, new KvEntry(0, new KvCommand.Put(KEY, KEY, 0)).encode());
-    machine.apply(8, new KvEntry(0, new KvCommand.Put(mortal, KEY, 1_500_000_000L)).encode());
+    Change forever = new Change.Put(KEY, KEY, StateStore.NEVER);
+    Change expiring = new Change.Put(mortal, KEY, 1_500_000_000L);
+    var _ = store.apply(StateBatch.withoutHistory(7, 0, List.of(forever)));
+    var _ = store.apply(StateBatch.withoutHistory(8, 0, List.of(expiring)));
     try (OutputStream out = Files.newOutputStream(backup)) {
       BackupFormat.write(store.latest(), out);
     }
