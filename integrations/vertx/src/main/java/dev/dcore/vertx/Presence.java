@@ -5,10 +5,10 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.TxnCommand;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
 import java.util.ArrayDeque;
@@ -177,7 +177,7 @@ final class Presence {
         throw full;
       }
       try {
-        return Dcore.await(store.transact(KvMachine.withReserve(compares, steps)));
+        return Dcore.await(store.transact(TxnCommand.Urgent.of(compares, steps)));
       } catch (DcoreException e) {
         throw e.code() == ErrorCode.PERMISSION_DENIED ? full : e;
       }

@@ -31,8 +31,8 @@ public final class DirectoryLock {
   private static final int OWNER_BYTES_MAX = 32;
 
   /// The offset of the single byte that is locked. It lies beyond the process id, because on
-  /// Windows other processes cannot read a locked byte. Earlier releases lock the whole file, so
-  /// their locks still conflict with this one.
+  /// Windows other processes cannot read a locked byte. A lock on the whole file still conflicts
+  /// with this one.
   private static final long LOCKED_OFFSET = OWNER_BYTES_MAX;
 
   /// The directories that this process has locked. A POSIX lock belongs to the whole process, and

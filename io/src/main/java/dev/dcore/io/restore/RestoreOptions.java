@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 ///   for no minimum
 /// @param members the names of all initial voters, including those on other machines; empty if the
 ///   voters are identified by id instead
-/// @param shortRevisions whether to keep revisions below 10^14. This matters only for a backup from
-///   release 0.3 or earlier, whose restore otherwise raises revisions to 16 digits
+/// @param shortRevisions whether to keep revisions below 10^14. This matters only for a backup of
+///   format 1, whose restore otherwise raises revisions to 16 digits
 /// @param notes a callback that receives a warning whenever the restored access rights or
 ///   replicated data differ from the backup
 public record RestoreOptions(

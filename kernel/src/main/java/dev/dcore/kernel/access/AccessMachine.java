@@ -214,21 +214,15 @@ public final class AccessMachine implements StateMachine {
   /// Validates a command. Free space is not checked, so rights can be revoked in a full store.
   @Override
   public Refusal codedRefusal(byte[] command, StateReader state) {
-    if (!NamedMachines.replicasAreAfter03(state)) {
-      return new Refusal(
-          ErrorCode.UNSUPPORTED,
-          "not all replicas of the store are known to run release 0.4 or later: upgrade them, and"
-              + " start or remove those that are down");
-    }
+
     if (command.length > ACCOUNTS_BYTES_MAX) {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,
           "users and roles can have at most " + ACCOUNTS_BYTES_MAX + " bytes: delete some");
     }
     try {
-      return COMMANDS.decode(command) instanceof Fold && !NamedMachines.replicasAreAfter05(state)
-          ? new Refusal(ErrorCode.UNSUPPORTED, "not all replicas run release 0.6 or later")
-          : Refusal.NONE;
+      Command _ = COMMANDS.decode(command);
+      return Refusal.NONE;
     } catch (MalformedFrame e) {
       return new Refusal(
           ErrorCode.UNSUPPORTED, "an access control command cannot be read: " + e.reason());

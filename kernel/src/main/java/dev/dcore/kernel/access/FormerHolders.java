@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A block has 32,768 bits, in the layout of [BitSet#toByteArray]. The hash function is part of the
-/// format. Older releases forward and back up entries with this prefix, and otherwise ignore them.
+/// format.
 ///
 /// Certificates are issued offline, so a cluster never knows that a name has none, and may not
 /// forget a name. The filter has a fixed size and no false negatives. A false positive makes a

@@ -200,8 +200,8 @@ public sealed interface EtcdRequest {
   /// Lists the leases that were granted through etcd's API.
   record LeaseList() implements Query {}
 
-  /// Asks whether the store accepts etcd's commands yet. It does so only once its replicas run a
-  /// release that supports them.
+  /// Asks whether the store accepts etcd's commands yet. It does so only once its leader has raised
+  /// the command version.
   record Supported() implements Query {}
 
   /// Asks for the store's [EtcdResponse.ClusterId].

@@ -81,8 +81,8 @@ public sealed interface EtcdResponse {
   /// The cluster id that clients see in response headers.
   ///
   /// @param id the stored id; 0 if none has been stored yet, or if `fromLabel` is true
-  /// @param fromLabel whether the id must be derived from the cluster's label, as release 0.3 did.
-  ///   A store that has run that release keeps the derived id, because clients may have recorded it
+  /// @param fromLabel whether the id must be derived from the cluster's label. A store that has
+  ///   once reported that id keeps it, because clients may have recorded it
   record ClusterId(long revision, long id, boolean fromLabel) implements EtcdResponse {
     public boolean exists() {
       return id != 0 || fromLabel;

@@ -9,13 +9,13 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.Metered;
-import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.StoreVersion;
 import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -137,7 +137,7 @@ public final class QueueMachine implements StateMachine, Metered {
             ? combined.get().take()
             : QueueMessages.COMMANDS.decodeOrThrow(command, COMMAND, UnknownCommand::new);
     if (decoded instanceof QueueCommand.Take take
-        && NamedMachines.replicasAreAfter04(state)
+        && StoreVersion.of(state) >= StoreVersion.ACK_AND_TAKE
         && combined.filter(AckAndTake::needsAudit).isEmpty()) {
       combined.flatMap(AckAndTake::ack).ifPresent(queues::ack);
       return AckAndTake.ANSWERS.encode(new AckAndTake.Answer(queues.take(take), true));
@@ -251,7 +251,7 @@ public final class QueueMachine implements StateMachine, Metered {
   @Override
   public Refusal codedRefusal(byte[] command, StateReader state) {
     if (Arrays.equals(command, OlderIds.SWEEP)) {
-      return NamedMachines.replicasAreAfter07(state) ? Refusal.NONE : NOT_UPGRADED;
+      return StoreVersion.of(state) >= StoreVersion.OLDER_JOB_IDS ? Refusal.NONE : NOT_UPGRADED;
     }
     try {
       return isCancellation(command)
@@ -263,9 +263,7 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   private static Refusal refusalOf(QueueCancellation decoded, StateReader state) {
-    if (!NamedMachines.replicasAreUpgraded(state)) {
-      return NOT_UPGRADED;
-    }
+
     Refusal nameRefusal = invalid(NamedRules.name("a queue's name", decoded.queue()));
     return nameRefusal.isEmpty() && decoded instanceof QueueCancellation.GiveBack giveBack
         ? invalid(NamedRules.time("a delay", 0, giveBack.delayNanos()))
@@ -320,9 +318,7 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   private static Refusal refusal(QueueCommand.Fail fail, StateReader state) {
-    if (!NamedMachines.replicasAreAfter03(state)) {
-      return NOT_UPGRADED;
-    }
+
     int bytes = Bytes.utf8(fail.failure()).length;
     if (bytes > FAILURE_BYTES_MAX) {
       return new Refusal(

@@ -6,10 +6,10 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.GrantDelay;
-import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.kernel.store.StoreVersion;
 import dev.dcore.kernel.store.TokenOrigin;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -156,7 +156,7 @@ final class QueueState {
   private static @Nullable QueuedJob replacedBy(
       StateReader state, QueueCommand.Put put, OptionalLong original) {
     QueuedJob job =
-        original.isPresent() && NamedMachines.replicasAreAfter07(state)
+        original.isPresent() && StoreVersion.of(state) >= StoreVersion.DEAD_JOB_REPLACED
             ? find(state, put.queue(), original.getAsLong())
             : null;
     return job != null && job.state(state.nowNanos()) == QueuedJob.State.DEAD ? job : null;
@@ -433,7 +433,7 @@ final class QueueState {
 
   private void replace(String queue, QueuedJob from, QueuedJob to) {
     Invariant.check(state.erase(order(queue, from)), "the job's index entry is missing");
-    if (isLarge(to) && NamedMachines.replicasAreAfter04(state)) {
+    if (isLarge(to) && StoreVersion.of(state) >= StoreVersion.JOB_PROGRESS) {
       byte[] progress = QueueMessages.JOB.encode(to.withContent("", new byte[0]));
       var _ = state.overwrite(progress(queue, to.number()), progress);
       writeOrder(queue, to);
@@ -467,7 +467,7 @@ final class QueueState {
     if (oldest != null) {
       byte[] number = Invariant.present(state.get(oldest), "the id of a finished job is missing");
       boolean _ = state.erase(oldest);
-      if (NamedMachines.replicasAreAfter07(state)) {
+      if (StoreVersion.of(state) >= StoreVersion.OLDER_JOB_IDS) {
         OlderIds.add(state, oldest, Bytes.getLong(number, 0));
       }
     }

@@ -58,7 +58,7 @@ final class GroupIdentity {
   ///
   /// - It does not know its group, because it is a new learner or has lost its ballot.
   /// - It has no ballot yet, and the sender is one of the initial voters. Their numbers can differ
-  ///   if the sender started the group under an old release, which did not compute group numbers.
+  ///   if the sender started the group without computing a number ([GroupOrigin#UNNUMBERED]).
   ///
   /// If the sender does not know its own group, the only message accepted from it is a request to
   /// become a learner.

@@ -62,10 +62,10 @@ final class GroupProposer {
   }
 
   /// A new store does not wait for a voter that has never run. It would lack its origin of fencing
-  /// tokens meanwhile. If that voter starts with an older release, its replica stops and says so.
+  /// tokens meanwhile. If that voter lacks the version, its replica stops and says so.
   ///
-  /// Any other key-value store does not wait for the required version either, because a release
-  /// that lacks it cannot join.
+  /// Any other key-value store does not wait for the required version either, because a member that
+  /// lacks it cannot join.
   private int versionOfVoters(Raft raft) {
     if (state.isNewStore()) {
       return raft.versionOfKnownVoters();

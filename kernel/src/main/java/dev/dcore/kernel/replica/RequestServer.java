@@ -261,7 +261,7 @@ final class RequestServer {
   }
 
   /// Runs a query. If this turn's results have reached [#TURN_RESULT_BYTES_MAX], it replies "not
-  /// leader" instead, because clients of every release retry after that reply.
+  /// leader" instead, because clients retry after that reply.
   private GroupAnswer query(byte[] question) {
     if (turnResultBytes >= TURN_RESULT_BYTES_MAX) {
       return notLeader("too many large reads are in progress", driver.raft().leader());

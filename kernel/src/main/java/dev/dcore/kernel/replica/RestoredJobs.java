@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StoreVersion;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class RestoredJobs {
   /// @param nowNanos the logical time on the leader's clock
   static @Nullable ClientReply answerIfEarly(
       Operation operation, ReplicatedState state, long nowNanos) {
-    if (state.version() >= GrantDelay.JOBS_VERSION
+    if (state.version() >= StoreVersion.JOB_DELAY
         || state.reader().era() == 0
         || !(operation instanceof Operation.Execute execute)) {
       return null;

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.resources;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.store.TxnCommand;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.Duty;
@@ -315,7 +316,7 @@ public final class Hosting {
 
   private static void write(
       String subject, KvCompare compare, List<KvOp> operations, Duty.Writes writes) {
-    writes.write(subject, KvMachine.withReserve(List.of(compare), operations));
+    writes.write(subject, TxnCommand.Urgent.of(List.of(compare), operations));
   }
 
   /// Takes the next step for a resource. Returns false if a write is pending, so that the resource

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.resources;
 
+import dev.dcore.kernel.store.TxnCommand;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.resources.Inventory.StoredHost;
@@ -296,7 +297,7 @@ final class Placing {
       // Use the store's space reserve, so that resources can move even when the store is full.
       writes.write(
           subject(move.resource()),
-          KvMachine.withReserve(
+          TxnCommand.Urgent.of(
               conditions(decider, move.resource(), stored, type),
               operations(move.resource(), next)));
       state.inFlight.put(move.resource(), stored.revision());

@@ -66,9 +66,9 @@ public record StoreEra(
 
   /// Returns whether this is a later era of the same store as `earlier`.
   ///
-  /// Eras of one store normally have the same lineage, but backups of release 0.3 and earlier have
-  /// none. Two eras therefore also count as related if they have a voter in common. This works
-  /// because a node id can appear in two Raft groups only as the result of a restore.
+  /// Eras of one store normally have the same lineage, but backups of format 1 have none. Two eras
+  /// therefore also count as related if they have a voter in common. This works because a node id
+  /// can appear in two Raft groups only as the result of a restore.
   public boolean supersedes(StoreEra earlier) {
     boolean related =
         (lineage != 0 && lineage == earlier.lineage)

@@ -182,7 +182,7 @@ public final class ClientMessages {
   }
 
   /// Unwraps a [ClientCall.Guarded], a call with an access check (its guard). On the wire, the
-  /// guard is an extra field next to the plain call, so that older releases can skip it.
+  /// guard is an extra field next to the plain call.
   private static ClientCall withoutGuard(ClientCall call) {
     return call instanceof ClientCall.Guarded guarded ? guarded.call() : call;
   }
@@ -196,8 +196,7 @@ public final class ClientMessages {
   }
 
   /// Converts a [ClientCall.WriteAfter], which must be appended after an earlier write, to a plain
-  /// write. On the wire, the earlier write's sequence number is an extra field, so that older
-  /// releases can skip it.
+  /// write. On the wire, the earlier write's sequence number is an extra field.
   private static ClientCall withoutOrder(ClientCall call) {
     return call instanceof ClientCall.WriteAfter after
         ? new ClientCall.Write(after.command())

@@ -31,15 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// The limits here affect the results of commands, so they must never change: all releases must
 /// replay a log identically.
 final class EtcdCommands {
-  /// The state machine version that introduced the commands of etcd's API.
-  static final int VERSION = 4;
-
-  /// The first state machine version in which each new store gets its own cluster id.
-  static final int CLUSTER_ID_VERSION = 5;
-
-  /// The state machine version that introduced [oversized][EtcdMessages#oversized] commands. These
-  /// carry a marker that raises the size limits for the command and its response.
-  static final int OVERSIZED_VERSION = 5;
 
   /// Maximum size of a response. With its envelope, it fits in a [ClientMessage] of every release.
   static final int RESPONSE_BYTES_MAX = 1_792 << 10;
@@ -103,9 +94,9 @@ final class EtcdCommands {
   /// Returns the version that introduced an encoded command.
   static int versionOf(byte[] command) {
     if (EtcdMessages.isOversized(command)) {
-      return OVERSIZED_VERSION;
+      return StoreVersion.OVERSIZED;
     }
-    return EtcdMessages.proposesClusterId(command) ? CLUSTER_ID_VERSION : VERSION;
+    return EtcdMessages.proposesClusterId(command) ? StoreVersion.CLUSTER_ID : StoreVersion.ETCD;
   }
 
   /// Translates a branch of an etcd transaction into native puts and single-key deletions that have
@@ -294,7 +285,7 @@ final class EtcdCommands {
         id != 0 && Lease.find(state, LeaseKind.ETCD, id) == null, EtcdError.LEASE_EXISTS);
     long seconds = Math.max(grant.ttlSeconds(), EtcdRules.TTL_SECONDS_MIN);
     Lease lease = new Lease(id, Duration.ofSeconds(seconds).toNanos(), state.position(), 0);
-    String owner = state.version() >= QuotaLedger.TEAMS_VERSION ? grant.owner() : null;
+    String owner = state.version() >= StoreVersion.TEAMS ? grant.owner() : null;
     Entry _ =
         state.overwrite(
             LeaseKind.ETCD.lease(id), lease.encode(LeaseCheckpoint.atGrant(lease, state), owner));

@@ -47,7 +47,7 @@ public final class EtcdQueries {
     if (query instanceof Txn txn && txn.writes()) {
       throw new UnknownQuery("a transaction that writes is not a query");
     }
-    if (EtcdMessages.isOversized(bytes) && state.storeVersion() < EtcdCommands.OVERSIZED_VERSION) {
+    if (EtcdMessages.isOversized(bytes) && state.storeVersion() < StoreVersion.OVERSIZED) {
       return EtcdMessages.RESPONSES.encode(new EtcdResponse.Failed(0, EtcdError.NOT_UPGRADED));
     }
     return EtcdMessages.RESPONSES.encode(answer(query, state, EVENT_LOOP_BUDGET.forRequest(bytes)));
@@ -73,7 +73,7 @@ public final class EtcdQueries {
           yield new EtcdResponse.Leases(revision, ids);
         }
         case EtcdRequest.Supported _ -> {
-          EtcdRules.require(state.storeVersion() >= EtcdCommands.VERSION, EtcdError.NOT_UPGRADED);
+          EtcdRules.require(state.storeVersion() >= StoreVersion.ETCD, EtcdError.NOT_UPGRADED);
           yield new EtcdResponse.Done(revision);
         }
         case EtcdRequest.GetClusterId _ -> clusterId(state, revision);

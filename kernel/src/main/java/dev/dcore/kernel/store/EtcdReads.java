@@ -18,7 +18,6 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.mvcc.DeletedKeys;
-import dev.dcore.kernel.store.mvcc.JournalRetention;
 import dev.dcore.kernel.store.mvcc.KvLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -111,7 +110,7 @@ final class EtcdReads {
     // For commands of older versions, any write counts as a change. For newer ones, only a write to
     // a key that etcd clients can see does.
     boolean changed =
-        writer.version() < JournalRetention.SUMMARY_VERSION
+        writer.version() < StoreVersion.JOURNAL_SUMMARY
             || VISIBLE.stream().anyMatch(writer::hasWritten);
     return changed ? writer.position() : base.lastChange();
   }

@@ -32,9 +32,6 @@ public record Fence(List<Key> keys) {
           ErrorCode.LOCK_LOST,
           "the write had no effect, because the lock or ownership under which it was made is lost");
 
-  /// The command version from which log entries carry fences.
-  static final int VERSION = NamedMachines.VERSION_AFTER_07;
-
   static final RecordCodec<Key> KEY =
       RecordCodec.<Key>of("key of a grant")
           .bytes(1, Key::name)

@@ -32,10 +32,6 @@ public final class GrantDelay {
   /// Longer leases expire data. Waiting for them would keep that data from being written for days.
   private static final long NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
-  /// The command version from which every replica holds back the jobs of the backup. Below it, the
-  /// leader answers every take with no job.
-  public static final int JOBS_VERSION = NamedMachines.VERSION_AFTER_07;
-
   private static final KeyRange RESERVED = prefix("");
 
   /// The reserved keys that grant something. Others with a lease, such as services, do not wait.
@@ -50,7 +46,9 @@ public final class GrantDelay {
 
   /// Returns the logical time before which no job from the backup is delivered, or 0.
   public static long jobsFromNanos(StateWriter state, long timeoutNanos) {
-    return state.before().storeVersion() < JOBS_VERSION ? 0 : endNanos(state, timeoutNanos);
+    return state.before().storeVersion() < StoreVersion.JOB_DELAY
+        ? 0
+        : endNanos(state, timeoutNanos);
   }
 
   /// Returns the logical time before which nothing is granted for this long, or 0.

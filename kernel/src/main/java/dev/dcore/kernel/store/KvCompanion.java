@@ -100,7 +100,7 @@ final class KvCompanion implements Companion {
   @Override
   public long awaitedNanos(StateHistory state) {
     boolean ages = leases.hasLongLeases() || etcdLeases.hasLongLeases();
-    return ages && state.storeVersion() >= LeaseCheckpoint.VERSION
+    return ages && state.storeVersion() >= StoreVersion.LEASE_CHECKPOINT
         ? state.nowNanos() + AWAITED_NANOS
         : NEVER;
   }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// - A transaction is fenced if its `otherwise` branch consists of one read of `dcore/era/ERA`,
 ///   where ERA is the era that the client expects.
 ///
-/// Neither key is stored, and neither changes what a command does when it is applied. Earlier
-/// releases and other stores therefore see ordinary reads of missing keys.
+/// Neither key is stored, and neither changes what a command does when it is applied. Other kinds
+/// of store therefore see ordinary reads of missing keys.
 @Internal
 public final class KvEra {
   private static final byte[] KEY = Bytes.utf8("dcore/era");
@@ -55,17 +55,18 @@ public final class KvEra {
         : new KvItem(key, Bytes.utf8(Long.toString(era)), era, era, 1, 0);
   }
 
+  /// Returns the fence that a marker key stands for, or null if the key is no fence.
+  static TxnCommand.@Nullable InEra decode(byte[] marker) {
+    long era =
+        Arrays.mismatch(marker, FENCE) == FENCE.length ? parseNumber(marker, FENCE.length) : -1;
+    return era < 0 ? null : new TxnCommand.InEra(era);
+  }
+
   /// Refuses a transaction that was fenced in an earlier era. It is enough that the leader checks
   /// this before it proposes the command. A restore discards the log, so a command that was
   /// accepted before a restore is never applied in the new era.
-  static Refusal refusal(KvMutation.Txn txn, StateReader state) {
-    if (txn.otherwise().size() != 1
-        || !(txn.otherwise().getFirst() instanceof KvOp.Get(byte[] key))
-        || Arrays.mismatch(key, FENCE) != FENCE.length) {
-      return Refusal.NONE;
-    }
-    long era = parseNumber(key, FENCE.length);
-    return era >= 0 && era < state.era()
+  static Refusal refusal(long era, StateReader state) {
+    return era < state.era()
         ? new Refusal(ErrorCode.CONFLICT, "the store was restored during the call; try again")
         : Refusal.NONE;
   }

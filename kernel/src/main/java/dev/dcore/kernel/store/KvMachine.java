@@ -1,7 +1,6 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.etcd.EtcdKeys;
@@ -37,10 +36,6 @@ public final class KvMachine implements StateMachine {
   /// The maximum number of leases in one answer.
   public static final int LEASES_MAX = 1_000;
 
-  /// From this version on, the lease of a [KvMutation.PutForTime] is revoked when its key is
-  /// detached from it. In earlier versions the lease remained until it expired.
-  static final int OWNED_LEASES_VERSION = 2;
-
   /// Minimum time to live of a lease. A shorter lease would expire during a failover, even though
   /// its holder is alive.
   private static final long LEASE_NANOS_MIN = 100_000_000L;
@@ -50,16 +45,6 @@ public final class KvMachine implements StateMachine {
   /// Lease grants may exceed the store's size limit by `limit / LEASE_MARGIN_DIVISOR`. A full store
   /// should still grant leases, because keys that expire release their space.
   private static final int LEASE_MARGIN_DIVISOR = 16;
-
-  /// Transactions made by [#withReserve] may exceed the store's size limit by `limit /
-  /// RESERVE_MARGIN_DIVISOR`. That is less than the margin for leases, so leases can still be
-  /// granted.
-  private static final int RESERVE_MARGIN_DIVISOR = 20;
-
-  /// The key that marks a transaction as allowed to exceed the size limit. [#withReserve] adds a
-  /// read of this key to the `otherwise` branch. Earlier releases and other stores treat that as an
-  /// ordinary read.
-  private static final byte[] RESERVE_KEY = Bytes.utf8("dcore/reserve");
 
   private static final Refusal ONLY_LEADER_MAY_EXPIRE =
       new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can expire a lease");
@@ -96,7 +81,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
-    if (state.version() >= KvRetention.VERSION) {
+    if (state.version() >= StoreVersion.JOURNAL) {
       state.journal();
     }
     if (KvRetention.isIn(command)) {
@@ -130,9 +115,10 @@ public final class KvMachine implements StateMachine {
     return switch (mutation) {
       case KvOp.Put put -> writes.put(put);
       case KvOp.Delete(KeyRange range) -> writes.delete(range);
-      case KvMutation.Txn txn ->
-          applyTransaction(
-              state.version() >= KvSwap.VERSION ? KvSwap.resolve(txn, state) : txn, state, writes);
+      case KvMutation.Txn txn -> {
+        KvSwap swap = state.version() >= StoreVersion.SWAP ? KvSwap.decode(txn) : null;
+        yield applyTransaction(swap == null ? txn : swap.resolve(state), state, writes);
+      }
       case KvMutation.PutForTime put -> writes.put(put);
       case KvMutation.GrantLease grant -> writes.grant(grant);
       case KvMutation.RevokeLease(long lease) -> writes.revoke(lease);
@@ -174,7 +160,7 @@ public final class KvMachine implements StateMachine {
       // A value written through etcd's API may exceed the answer limit. Allow reading it if that is
       // the branch's only step.
       boolean singleGet =
-          state.version() >= EtcdCommands.VERSION && op instanceof KvOp.Get && branch.size() == 1;
+          state.version() >= StoreVersion.ETCD && op instanceof KvOp.Get && branch.size() == 1;
       if (bytes > KvState.ANSWER_BYTES_MAX && !singleGet) {
         return writes.failed(KvFailure.ANSWER_TOO_LARGE, KvState.ANSWER_BYTES_MAX);
       }
@@ -299,13 +285,12 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return TokenOrigin.VERSION;
+    return StoreVersion.LATEST;
   }
 
-  /// Returns the newest command version that every release with a compatible protocol supports.
   @Override
   public int versionRequired() {
-    return RefusedSwap.VERSION;
+    return StoreVersion.REQUIRED;
   }
 
   @Override
@@ -314,7 +299,7 @@ public final class KvMachine implements StateMachine {
       return EtcdCommands.versionOf(command);
     }
     if (LeaseCheckpoint.isIn(command)) {
-      return LeaseCheckpoint.VERSION;
+      return StoreVersion.LEASE_CHECKPOINT;
     }
     // The first byte is the type code, and each version added higher codes.
     return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;
@@ -326,18 +311,6 @@ public final class KvMachine implements StateMachine {
   }
 
   // -------------------------------------------------------------------------------------- refusals
-
-  /// Returns a transaction that a full store still accepts, up to 5% above its limit. It is for the
-  /// cluster's own writes that cannot wait until someone frees space.
-  public static KvMutation.Txn withReserve(List<KvCompare> compares, List<KvOp> steps) {
-    return new KvMutation.Txn(compares, steps, List.of(new KvOp.Get(RESERVE_KEY)));
-  }
-
-  private static boolean hasReserve(KvMutation.Txn txn) {
-    return txn.otherwise().size() == 1
-        && txn.otherwise().getFirst() instanceof KvOp.Get(byte[] key)
-        && Arrays.equals(key, RESERVE_KEY);
-  }
 
   @Override
   public String refusal(byte[] command, StateReader state) {
@@ -369,7 +342,7 @@ public final class KvMachine implements StateMachine {
         Refusal refusal = refusal(delete);
         yield refusal.isEmpty() || !deletesOneKey(delete, state) ? refusal : Refusal.NONE;
       }
-      case KvMutation.Txn txn -> refusal(KvSwap.resolve(txn, state), state);
+      case KvMutation.Txn txn -> refusal(txn, state);
       case KvMutation.PutForTime(byte[] key, byte[] value, long _) -> {
         // This lease is not meant to be renewed, so any time to live is allowed.
         KvOp.Put put = new KvOp.Put(key, value);
@@ -421,18 +394,22 @@ public final class KvMachine implements StateMachine {
           ErrorCode.LIMIT_EXCEEDED,
           "the transaction has " + steps + " steps; the limit is " + limits.operationsMax());
     }
-    // A large put is exempt from the native limits on key and value sizes.
-    if (LargePut.matches(txn)
-        && state instanceof StateHistory store
-        && store.storeVersion() >= EtcdCommands.VERSION) {
-      return capacityRefusal(txn.then(), state, bytesMax(state));
-    }
-    Refusal refusal = KvEra.refusal(txn, state);
+    long limit = bytesMax(state);
+    return switch (TxnCommand.of(txn)) {
+      case TxnCommand.Plain _ -> refusal(txn, state, limit);
+      case KvSwap swap -> refusal(swap.resolve(state), state, limit);
+      case LargePut(KvOp.Put put) -> capacityRefusal(List.of(put), state, limit);
+      case TxnCommand.Urgent urgent -> refusal(txn, state, urgent.bytesMax(limit));
+      case TxnCommand.InEra(long era) -> KvEra.refusal(era, state).or(refusal(txn, state, limit));
+    };
+  }
+
+  private Refusal refusal(KvMutation.Txn txn, StateReader state, long sizeLimit) {
+    Refusal refusal = Refusal.NONE;
     for (KvCompare compare : txn.compares()) {
       refusal = refusal.or(keyRefusal(compare.key()));
     }
-    long sizeLimit =
-        bytesMax(state) + (hasReserve(txn) ? bytesMax(state) / RESERVE_MARGIN_DIVISOR : 0);
+
     for (List<KvOp> branch : List.of(txn.then(), txn.otherwise())) {
       for (KvOp op : branch) {
         refusal = refusal.or(refusal(op));

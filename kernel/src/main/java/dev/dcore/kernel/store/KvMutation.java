@@ -114,7 +114,7 @@ public sealed interface KvMutation
 
   /// Deletes up to `keysMax` keys of a lease. If fewer are deleted, no keys remain and the lease
   /// has ended. The store now revokes a lease in one command, but must still replay this command
-  /// from logs of release 0.2.
+  /// from logs of command version 2.
   ///
   /// @param granted the revision at which the lease was granted, which distinguishes it from a
   ///   later lease that reuses the id. 0 matches any lease with this id

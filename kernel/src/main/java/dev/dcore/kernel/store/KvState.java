@@ -170,14 +170,14 @@ final class KvState {
             put.value(),
             LeaseKind.NATIVE,
             lease,
-            state.version() >= KvMachine.OWNED_LEASES_VERSION)
+            state.version() >= StoreVersion.OWNED_LEASES)
         : granted;
   }
 
   KvAnswer delete(KeyRange range) {
     if (deleted == null) {
       // Versions that support etcd's API allow long keys, so they also limit the keys' total size.
-      boolean longKeys = state.version() >= EtcdCommands.VERSION;
+      boolean longKeys = state.version() >= StoreVersion.ETCD;
       deleted = new DeletedKeys(KEYS_MAX, longKeys ? DeletedKeys.BYTES_MAX : Long.MAX_VALUE);
     }
     state.walk(KvLayout.data(range), Order.ASCENDING, KvLayout.LEASE_BYTES, deleted);

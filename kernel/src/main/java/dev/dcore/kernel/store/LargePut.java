@@ -3,18 +3,15 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdRules;
-import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A put with the larger size limits of etcd's API, so that every key of an etcd cluster can be
-/// imported.
-///
-/// It is encoded as a transaction whose `otherwise` branch reads a marker key that is never stored.
-/// Earlier releases and other stores therefore see an ordinary transaction, and apply their own
+/// imported. Other kinds of store see an [ordinary transaction][TxnCommand], and apply their own
 /// limits.
 @Internal
-public final class LargePut {
+public record LargePut(KvOp.Put put) implements TxnCommand {
   /// The maximum size of the key.
   public static final int KEY_BYTES_MAX = EtcdRules.KEY_BYTES_MAX;
 
@@ -27,8 +24,6 @@ public final class LargePut {
 
   private static final byte[] MARKER_KEY = Bytes.utf8("dcore/large");
 
-  private LargePut() {}
-
   /// Returns the transaction, which succeeds if it has written the key.
   ///
   /// @param replace whether an existing key is overwritten
@@ -39,23 +34,15 @@ public final class LargePut {
         List.of(new KvOp.Get(MARKER_KEY.clone())));
   }
 
-  /// Returns whether the transaction encodes a large put and is within the size limits above.
-  static boolean matches(KvMutation.Txn txn) {
-    return txn.otherwise().size() == 1
-        && txn.otherwise().getFirst() instanceof KvOp.Get(byte[] marker)
-        && Arrays.equals(marker, MARKER_KEY)
-        && txn.then().size() == 1
-        && txn.then().getFirst() instanceof KvOp.Put(byte[] key, byte[] value, long _)
-        && key.length <= KEY_BYTES_MAX
-        && key.length + value.length <= BYTES_MAX;
-  }
-
-  /// Returns whether an encoded command is a large put within the size limits.
-  static boolean matches(byte[] command) {
-    try {
-      return KvMessages.MUTATIONS.decode(command) instanceof KvMutation.Txn txn && matches(txn);
-    } catch (MalformedFrame _) {
-      return false;
-    }
+  /// Returns the large put that a transaction encodes, or null if it encodes none within the
+  /// limits.
+  static @Nullable LargePut decode(List<KvOp> then, byte[] marker) {
+    return Arrays.equals(marker, MARKER_KEY)
+            && then.size() == 1
+            && then.getFirst() instanceof KvOp.Put put
+            && put.key().length <= KEY_BYTES_MAX
+            && put.key().length + put.value().length <= BYTES_MAX
+        ? new LargePut(put)
+        : null;
   }
 }

@@ -124,8 +124,7 @@ final class LeaseAllowance {
   /// that is named after the lease's id. Such a write is never refused, which is safe because each
   /// lease has only one such key.
   private static boolean releasesLock(Entry guard, StateWriter state) {
-    if (state.version() < QuotaLedger.TEAMS_VERSION
-        || guard.value().length != KvLayout.LEASE_BYTES) {
+    if (state.version() < StoreVersion.TEAMS || guard.value().length != KvLayout.LEASE_BYTES) {
       return false;
     }
     byte[] name = Bytes.utf8(Long.toHexString(KvLayout.leaseOfData(guard)));

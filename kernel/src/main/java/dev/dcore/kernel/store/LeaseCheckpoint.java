@@ -31,12 +31,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lease the lease's id, or 0 in [#INHERITED]
 record LeaseCheckpoint(LeaseKind kind, long lease) {
-  /// The command version that introduced checkpoints.
-  static final int VERSION = 7;
 
-  /// One checkpoint for all leases that were granted before [#VERSION] and have none of their own.
-  /// The entry that raises the version cannot serve as that, because the leader renews leases
-  /// without checkpoints until that entry commits.
+  /// One checkpoint for all leases that were granted before [StoreVersion#LEASE_CHECKPOINT] and
+  /// have none of their own. The entry that raises the version cannot serve as that, because the
+  /// leader renews leases without checkpoints until that entry commits.
   static final LeaseCheckpoint INHERITED = new LeaseCheckpoint(LeaseKind.NATIVE, 0);
 
   /// The time to live from which a lease is *long*. Leaders outlive shorter leases, whose renewals
@@ -57,7 +55,9 @@ record LeaseCheckpoint(LeaseKind kind, long lease) {
 
   /// Returns the checkpoint of a lease that is being granted, or null if it gets none.
   static @Nullable Long atGrant(Lease lease, StateWriter state) {
-    return state.version() >= VERSION && isNeededBy(lease) ? state.nowNanos() : null;
+    return state.version() >= StoreVersion.LEASE_CHECKPOINT && isNeededBy(lease)
+        ? state.nowNanos()
+        : null;
   }
 
   /// Returns the checkpoint that must be logged before the leader answers a query, or null if the

@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @Internal
 public final class NamedMachines implements StateMachine {
-  /// The first command version that release 0.7 does not know.
-  static final int VERSION_AFTER_07 = 8;
 
   /// The name of the state machine that stores access rights. The steps of a [StoreTransaction]
   /// must not address this state machine or the [QuotaMachine]. Clients supply those steps, and
@@ -252,42 +250,6 @@ public final class NamedMachines implements StateMachine {
   /// @param state the state that is passed to [StateMachine#refusal]
   public static boolean votersKnow(StateReader state, String name, int version) {
     return state instanceof StateHistory history && history.allHave(feature(name, version));
-  }
-
-  /// Returns whether every replica runs a release later than 0.2. Unlike [#votersKnow], this
-  /// includes learners, which would also stop at an unknown command.
-  ///
-  /// It checks for command version 3. Release 0.2 lacks that version, and the leader enables it
-  /// only once all voters and learners support it.
-  ///
-  /// @param state the state that is passed to [StateMachine#refusal]
-  public static boolean replicasAreUpgraded(StateReader state) {
-    return state instanceof StateHistory history && history.storeVersion() >= 3;
-  }
-
-  /// Returns whether every replica runs a release later than 0.3, as shown by command version 5.
-  /// See [#replicasAreUpgraded].
-  public static boolean replicasAreAfter03(StateReader state) {
-    return state instanceof StateHistory history && history.storeVersion() >= 5;
-  }
-
-  /// Returns whether every replica runs a release later than 0.4, as shown by command version 6.
-  /// The result is the same on all replicas, so a command's effect may depend on it.
-  public static boolean replicasAreAfter04(StateWriter state) {
-    return state.before().storeVersion() >= 6;
-  }
-
-  /// Returns whether every replica runs a release later than 0.5, as shown by command version 7.
-  /// Both the validation and the effect of a command may depend on it.
-  public static boolean replicasAreAfter05(StateReader state) {
-    StateReader applied = state instanceof StateWriter writer ? writer.before() : state;
-    return applied instanceof StateHistory history && history.storeVersion() >= 7;
-  }
-
-  /// Like [#replicasAreAfter05], for release 0.7.
-  public static boolean replicasAreAfter07(StateReader state) {
-    StateReader applied = state instanceof StateWriter writer ? writer.before() : state;
-    return applied instanceof StateHistory history && history.storeVersion() >= VERSION_AFTER_07;
   }
 
   private static String feature(String name, int version) {

@@ -47,7 +47,7 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
     areas.add(new QuotaArea(storageKey(prefix), QuotaArea::plainKeyBytes));
     String escaped = NamedRules.escaped(prefix);
     areas.add(new QuotaArea(storageKey("dcore/config/" + escaped), QuotaArea::keyBytes));
-    if (version >= QuotaLedger.TEAMS_VERSION) {
+    if (version >= StoreVersion.TEAMS) {
       areas.addAll(addedInVersion6(prefix));
     }
     for (String directory : NamedRules.PRIMITIVES) {

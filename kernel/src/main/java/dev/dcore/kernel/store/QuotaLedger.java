@@ -29,12 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// Only an index of the areas is kept in memory, and it is rebuilt from the [QuotaMachine]'s
 /// records. A store without quotas does no extra reads or writes.
 final class QuotaLedger {
-  /// The command version that improved support for stores shared by several teams:
-  ///
-  /// - Quotas also cover the areas in [QuotaArea#addedInVersion6].
-  /// - Leases created through etcd's API have owners.
-  /// - A [LeaseAllowance] no longer blocks the release of a lock.
-  static final int TEAMS_VERSION = 6;
 
   private static final byte[] USAGE = NamedMachines.request(QuotaMachine.NAME, LeaseUsage.query());
   private static final KeySpace QUOTAS = NamedMachines.Request.keys(QuotaMachine.NAME);
@@ -82,8 +76,8 @@ final class QuotaLedger {
     }
   }
 
-  /// Charges existing quotas for the areas that [#TEAMS_VERSION] adds. It runs once, and scans all
-  /// those areas while a single log entry is applied. That entry is slow if the areas hold much
+  /// Charges existing quotas for the areas that [StoreVersion#TEAMS] adds. It runs once, and scans
+  /// all those areas while a single log entry is applied. That entry is slow if the areas hold much
   /// data, such as that of a large Vert.x cluster.
   void upgrade(StateWriter state) {
     for (Quota quota : QuotaMachine.all(state.before().of(QUOTAS))) {
@@ -99,7 +93,7 @@ final class QuotaLedger {
             });
       }
       add(quota, addedBytes[0], state);
-      updateIndex(quota.prefix(), true, TEAMS_VERSION);
+      updateIndex(quota.prefix(), true, StoreVersion.TEAMS);
     }
   }
 

@@ -217,12 +217,7 @@ public final class QuotaMachine implements StateMachine {
   /// a quota on the team that has filled the store.
   @Override
   public Refusal codedRefusal(byte[] bytes, StateReader state) {
-    if (!NamedMachines.replicasAreAfter03(state)) {
-      return new Refusal(
-          ErrorCode.UNSUPPORTED,
-          "quotas need release 0.4 or later on every replica of the store: upgrade them, and start"
-              + " or remove those that are down");
-    }
+
     try {
       return new Refusal(ErrorCode.INVALID_ARGUMENT, validationError(COMMANDS.decode(bytes)));
     } catch (MalformedFrame e) {

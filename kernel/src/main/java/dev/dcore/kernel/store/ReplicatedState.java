@@ -217,7 +217,7 @@ public final class ReplicatedState {
   /// @param nowNanos the logical time on the leader's clock
   public @Nullable Operation checkpointDue(byte[] query, long nowNanos) {
     LeaseCheckpoint due =
-        hasKeyValues() && version >= LeaseCheckpoint.VERSION
+        hasKeyValues() && version >= StoreVersion.LEASE_CHECKPOINT
             ? LeaseCheckpoint.dueFor(query, reader(), nowNanos)
             : null;
     return due == null ? null : Operation.Execute.once(due.encode());
@@ -232,7 +232,7 @@ public final class ReplicatedState {
   ///
   /// @param clock the position that the wall clock shows, which a new store's tokens start from
   public Operation allowing(int allowed, long clock) {
-    return isNewStore() && allowed >= TokenOrigin.VERSION && clock > 0
+    return isNewStore() && allowed >= StoreVersion.TOKEN_ORIGIN && clock > 0
         ? new Operation.Begin(allowed, clock)
         : new Operation.AllowVersion(allowed);
   }
@@ -257,7 +257,7 @@ public final class ReplicatedState {
 
   /// Returns whether the operation has a fence that some replica would ignore.
   public boolean hasUnsupportedFence(Operation operation) {
-    return version < Fence.VERSION
+    return version < StoreVersion.FENCE
         && operation instanceof Operation.Execute execute
         && !execute.fence().isEmpty();
   }
@@ -362,11 +362,10 @@ public final class ReplicatedState {
   }
 
   /// Returns whether etcd's API reports a hash of the cluster's label as the cluster id, instead of
-  /// a stored id. Release 0.3 used the hash, and a cluster's id must not change in an upgrade. The
-  /// result is therefore true for any store that has run that release's command version
-  /// ([EtcdCommands#VERSION]). Stores created by later releases skip that version.
+  /// a stored id. A store at [StoreVersion#ETCD] reports the hash, and a cluster's id must never
+  /// change. So the result is true for any store that has been at that version. New stores skip it.
   static boolean hasLabelId(StateView state) {
-    return version(state) == EtcdCommands.VERSION || system(state, LABEL_ID) != null;
+    return version(state) == StoreVersion.ETCD || system(state, LABEL_ID) != null;
   }
 
   static long era(StateView state) {
@@ -496,8 +495,8 @@ public final class ReplicatedState {
       return EtcdMessages.limitsOf(command).requestBytesMax()
           + (EtcdMessages.isMarked(command) ? 1 : 0);
     }
-    return command.length > requestBytesMax
-            && (LargePut.matches(command) || (version >= KvSwap.VERSION && KvSwap.isIn(command)))
+    TxnCommand large = command.length > requestBytesMax ? TxnCommand.of(command) : null;
+    return large instanceof LargePut || large instanceof KvSwap
         ? LargePut.COMMAND_BYTES_MAX
         : requestBytesMax;
   }
@@ -517,17 +516,16 @@ public final class ReplicatedState {
     if (refusal.isEmpty() || refusal.code() == ErrorCode.LIMIT_EXCEEDED) {
       return null;
     }
-    KvMutation.Txn comparison = KvSwap.comparisonIn(execute.command());
+    KvMutation.Txn comparison =
+        TxnCommand.of(execute.command()) instanceof KvSwap swap ? swap.comparison() : null;
     byte[] part =
         comparison == null ? withoutOptionalData(execute) : KvMessages.MUTATIONS.encode(comparison);
     if (part == null || !refusal(withCommand(execute, part), reader).isEmpty()) {
       return null;
     }
-    if (comparison == null) {
-      return withCommand(execute, part);
-    }
-    RefusedSwap swap = new RefusedSwap(comparison, refusal.sentence());
-    return version >= RefusedSwap.VERSION ? withCommand(execute, swap.encode()) : null;
+    return withCommand(
+        execute,
+        comparison == null ? part : new RefusedSwap(comparison, refusal.sentence()).encode());
   }
 
   private byte @Nullable [] withoutOptionalData(Operation.Execute execute) {
@@ -543,10 +541,10 @@ public final class ReplicatedState {
 
   /// Returns whether the operation is a [KvSwap] that the log's command version would only read.
   public boolean isUnsupportedSwap(Operation operation) {
-    return version < KvSwap.VERSION
+    return version < StoreVersion.SWAP
         && hasKeyValues()
         && operation instanceof Operation.Execute execute
-        && KvSwap.isIn(execute.command());
+        && TxnCommand.of(execute.command()) instanceof KvSwap;
   }
 
   /// Returns whether the log's current version allows this command. The command must have passed
@@ -652,7 +650,7 @@ public final class ReplicatedState {
     List<Change> changes = writer.changes();
     if (!quotaError.isEmpty()) {
       byte[] smaller = withoutOptionalData(execute);
-      if (smaller != null && NamedMachines.replicasAreAfter05(writer)) {
+      if (smaller != null && version >= StoreVersion.OPTIONAL_DATA) {
         return onNewCommand(position, now, withCommand(execute, smaller), inSession, enforceQuotas);
       }
       return onNoRoom(position, now, execute, inSession, quotaError);
@@ -694,20 +692,18 @@ public final class ReplicatedState {
       throw new UnknownCommand(unsupported.sentence());
     }
     List<Change> changes = new ArrayList<>();
-    if (hasKeyValues() && version == EtcdCommands.VERSION && allowed > version) {
+    if (hasKeyValues() && version == StoreVersion.ETCD && allowed > version) {
       changes.add(new Change.Overwrite(systemKey(LABEL_ID), new byte[0]));
     }
-    if (hasKeyValues()
-        && version < QuotaLedger.TEAMS_VERSION
-        && allowed >= QuotaLedger.TEAMS_VERSION) {
+    if (hasKeyValues() && version < StoreVersion.TEAMS && allowed >= StoreVersion.TEAMS) {
       StateWriter writer = new StateWriter(reader(), position, now, allowed);
       quotas.upgrade(writer);
       changes.addAll(writer.changes());
     }
-    if (hasKeyValues() && version < IdOffset.VERSION && allowed >= IdOffset.VERSION) {
+    if (hasKeyValues() && version < StoreVersion.ID_OFFSET && allowed >= StoreVersion.ID_OFFSET) {
       changes.addAll(IdOffset.choose(latest()));
     }
-    if (tokenOrigin > 0 && version < TokenOrigin.VERSION) {
+    if (tokenOrigin > 0 && version < StoreVersion.TOKEN_ORIGIN) {
       changes.add(TokenOrigin.set(tokenOrigin));
     }
     version = Math.max(version, allowed);
@@ -738,7 +734,7 @@ public final class ReplicatedState {
       long position, long now, long horizon, List<Change> changes, boolean hasJournal) {
     long versionHorizon = Math.max(horizon, retention.horizon(position));
     // From this version on, the store also keeps a summary of the compacted history.
-    boolean summarized = hasKeyValues() && version >= JournalRetention.SUMMARY_VERSION;
+    boolean summarized = hasKeyValues() && version >= StoreVersion.JOURNAL_SUMMARY;
     if (!hasJournal && !summarized) {
       StateStore.Applied _ = store.apply(new StateBatch(position, now, versionHorizon, changes));
       return;

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class TokenOrigin {
   public static final String BASE_KEY = "dcore/resource/token-base";
 
-  /// The command version that introduced the origin.
-  static final int VERSION = NamedMachines.VERSION_AFTER_07;
-
   private static final String RECORD = "token-origin";
   private static final byte[] KEY = Bytes.utf8(BASE_KEY);
 

@@ -30,6 +30,8 @@
 /// | idea | classes |
 /// |---|---|
 /// | commands and queries | [KvMachine], [KvState]; [KvMutation], [KvQuery] and [KvAnswer], encoded by [KvMessages] |
+/// | commands that are encoded as transactions | [TxnCommand], [KvSwap], [LargePut] |
+/// | the rules of each command version | [StoreVersion] |
 /// | leases, as in etcd's lessor | [Lease], [LeaseDeadlines], [KvCompanion] |
 /// | etcd's own requests | [EtcdCommands], [EtcdQueries], [EtcdReads] |
 /// | limits | [StoreLimits], [HistoryLimits], [KvResultSize]; [QuotaMachine] and [QuotaLedger] for quotas |

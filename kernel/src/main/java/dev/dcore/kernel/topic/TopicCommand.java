@@ -34,8 +34,7 @@ public sealed interface TopicCommand {
       implements TopicCommand {}
 
   /// Advances a subscriber past a message, as part of a transaction. It has no effect if the
-  /// subscriber is already past the message or has another reader. Replicas of release 0.3 do not
-  /// know this command.
+  /// subscriber is already past the message or has another reader.
   record Ack(String topic, String subscriber, long reader, long number) implements TopicCommand {}
 
   /// Moves a subscriber to the message numbered `next`. The current reader must then start over as
@@ -43,8 +42,7 @@ public sealed interface TopicCommand {
   record Move(String topic, String subscriber, long next) implements TopicCommand {}
 
   /// Moves a subscriber past the given message, but only if that is the next message it would read.
-  /// The current reader must then start over as a new reader. Replicas of release 0.3 do not
-  /// support this command.
+  /// The current reader must then start over as a new reader.
   record Skip(String topic, String subscriber, long number) implements TopicCommand {}
 
   /// Sets a topic's retention limits, which also remove unread messages.

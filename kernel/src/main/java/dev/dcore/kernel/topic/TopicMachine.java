@@ -15,6 +15,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.StoreVersion;
 import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -256,7 +257,7 @@ public final class TopicMachine implements StateMachine, Metered {
     }
     TopicRecord shown = topic.withFirst(gaps.relativeTo(topic.next(), topic.first()));
     // Before command version 8, the default limits remove unread messages too.
-    if (NamedMachines.replicasAreAfter07(state)) {
+    if (StoreVersion.of(state) >= StoreVersion.UNREAD_MESSAGES_KEPT) {
       shown = shown.withRetention(topic.retention().ownersOnly());
     }
     return new TopicAnswer.Listed(name, shown, result);
@@ -288,10 +289,7 @@ public final class TopicMachine implements StateMachine, Metered {
     if (needsUpgrade(decoded, state)) {
       return new Refusal(ErrorCode.UNSUPPORTED, NEEDS_UPGRADE);
     }
-    if (isAfter03(decoded) && !NamedMachines.replicasAreAfter03(state)) {
-      return new Refusal(
-          ErrorCode.UNSUPPORTED, "not all agents of the store support this command yet");
-    }
+
     return switch (decoded) {
       case TopicCommand.Publish publish -> refusal(publish, state);
       case TopicCommand.Follow follow -> {
@@ -307,13 +305,6 @@ public final class TopicMachine implements StateMachine, Metered {
     };
   }
 
-  /// Whether the command was added after release 0.3. Release 0.3 already reports state machine
-  /// version 2, so the version does not show whether a replica knows these commands. The replicas'
-  /// release is checked instead.
-  private static boolean isAfter03(TopicCommand command) {
-    return command instanceof TopicCommand.Skip || command instanceof TopicCommand.Ack;
-  }
-
   /// Whether the store must switch to version 2 before running this command. Always false while any
   /// voter supports only version 1.
   private static boolean needsUpgrade(TopicCommand command, StateReader state) {
@@ -323,23 +314,17 @@ public final class TopicMachine implements StateMachine, Metered {
     return switch (command) {
       // The era is positive if the store has been restored from a backup.
       case TopicCommand.Publish _ -> state.era() > 0;
-      case TopicCommand.Follow follow -> state.era() > 0 || mustRecordLongLease(follow, state);
-      case TopicCommand.Move move -> wouldDismissReader(move.topic(), move.subscriber(), state);
+      // A long lease must be recorded.
+      case TopicCommand.Follow follow ->
+          state.era() > 0 || follow.nanos() > TopicState.DEFAULT_LEASE_NANOS;
+      // These two would dismiss the reader.
+      case TopicCommand.Move move ->
+          TopicState.hasLeasedReader(state, move.topic(), move.subscriber());
       case TopicCommand.Delete delete ->
-          wouldDismissReader(delete.topic(), delete.subscriber(), state);
+          TopicState.hasLeasedReader(state, delete.topic(), delete.subscriber());
       case TopicCommand.Ack _, TopicCommand.Skip _, TopicCommand.Keep _, TopicCommand.Trim _ ->
           false;
     };
-  }
-
-  private static boolean mustRecordLongLease(TopicCommand.Follow follow, StateReader state) {
-    return NamedMachines.replicasAreUpgraded(state)
-        && follow.nanos() > TopicState.DEFAULT_LEASE_NANOS;
-  }
-
-  private static boolean wouldDismissReader(String topic, String subscriber, StateReader state) {
-    return NamedMachines.replicasAreUpgraded(state)
-        && TopicState.hasLeasedReader(state, topic, subscriber);
   }
 
   private static Refusal refusal(TopicCommand.Publish publish, StateReader state) {

@@ -6,11 +6,11 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
-import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.StoreVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,8 @@ final class TopicRoom {
   /// Returns how many bytes the topic must free for a charge to fit its quotas. A size limit of the
   /// owner decides by itself what the topic removes, so the result is then 0.
   static long quotaShortfall(String name, TopicRecord topic, long charge, StateReader state) {
-    return NamedMachines.replicasAreAfter07(state) && !topic.retention().dropsUnreadBySize()
+    return StoreVersion.of(state) >= StoreVersion.UNREAD_MESSAGES_KEPT
+            && !topic.retention().dropsUnreadBySize()
         ? QuotaMachine.tightest(state, name)
             .map(it -> Math.max(0, charge - it.roomBytes()))
             .orElse(0L)

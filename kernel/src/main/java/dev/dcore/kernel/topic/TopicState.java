@@ -5,11 +5,11 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
-import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.StoreVersion;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -221,7 +221,8 @@ final class TopicState {
   /// Sets the topic's retention time and size limit.
   TopicAnswer keep(TopicCommand.Keep keep) {
     TopicRecord topic = findOrCreate(keep.topic());
-    var limits = topic.retention().with(keep, NamedMachines.replicasAreAfter07(state));
+    var limits =
+        topic.retention().with(keep, StoreVersion.of(state) >= StoreVersion.UNREAD_MESSAGES_KEPT);
     write(keep.topic(), trimmed(keep.topic(), topic.withRetention(limits)));
     return new TopicAnswer.Changed(true, false);
   }
@@ -242,7 +243,7 @@ final class TopicState {
   private TopicRecord trimmed(String name, TopicRecord topic) {
     long now = state.nowNanos();
     TopicSubscriber slowest =
-        topic.exceedsRetention(now) && NamedMachines.replicasAreAfter07(state)
+        topic.exceedsRetention(now) && StoreVersion.of(state) >= StoreVersion.UNREAD_MESSAGES_KEPT
             ? laggardOrSlowest(name, topic)
             : null;
     Predicate<TopicRecord> isHeldBack =
@@ -391,15 +392,17 @@ final class TopicState {
   /// reader has started or stopped since then.
   ///
   /// A release may be delayed, and come from a reader that was replaced before the restore. So the
-  /// default lease is always waited out, once no replica of release 0.5 remains. A longer one is
-  /// not: it can last a year, and only a release can end it.
+  /// default lease is always waited out ([StoreVersion#READER_DELAY]). A longer one is not: it can
+  /// last a year, and only a release can end it.
   ///
   /// @param leaseNanos the duration to assume for that lease
   private long busyUntil(TopicSubscriber subscriber, long leaseNanos) {
     boolean seenSinceRestore =
         Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
     boolean distrustsRelease =
-        era() > 0 && leaseNanos <= DEFAULT_LEASE_NANOS && NamedMachines.replicasAreAfter05(state);
+        era() > 0
+            && leaseNanos <= DEFAULT_LEASE_NANOS
+            && StoreVersion.of(state) >= StoreVersion.READER_DELAY;
     boolean waits = !seenSinceRestore || distrustsRelease;
     return Math.max(subscriber.untilNanos(), waits ? state.eraNanos() + leaseNanos : 0);
   }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -81,14 +80,6 @@ class QueueMachineTest {
     assertEquals(1, jobs.take(3, 1, 10).getFirst().attempts());
     assertEquals(0, jobs.changed(4, back), "another worker has it");
     assertEquals(2, new QueueMachine().versionOf(QueueMessages.CANCELLATIONS.encode(back)));
-  }
-
-  @Test
-  void cancellationsWaitUntilEveryReplicaKnowsThem() throws Exception {
-    QueueCancellation clear = new QueueCancellation.Clear("q", 0);
-
-    assertEquals(ErrorCode.UNSUPPORTED, jobs.refusal(clear, 2).code());
-    assertEquals("", jobs.refusal(clear, 3).sentence());
   }
 
   @Test
@@ -171,13 +162,6 @@ class QueueMachineTest {
     assertEquals(1, jobs.changed(3, fail(jobs.take(3, 1, 1).getFirst(), "third")));
     assertTrue(jobs.ack(3, jobs.take(3, 1, 1).getFirst()));
     assertEquals(List.of(), jobs.failures(number));
-  }
-
-  @Test
-  void failureIsRefusedWhileAReplicaOfRelease03Remains() throws Exception {
-    byte[] fail = QueueMessages.COMMANDS.encode(new QueueCommand.Fail("q", 1, 2, 0, "why"));
-    assertEquals(ErrorCode.UNSUPPORTED, jobs.refusalAt(4, fail).code());
-    assertEquals("", jobs.refusalAt(5, fail).sentence());
   }
 
   private List<QueuedJob> dead() {

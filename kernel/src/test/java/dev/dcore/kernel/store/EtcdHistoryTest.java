@@ -17,7 +17,6 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.FeedMessages.Join;
 import dev.dcore.kernel.store.FeedMessages.Notice;
-import dev.dcore.kernel.store.mvcc.JournalRetention;
 import dev.dcore.kernel.store.mvcc.KvLayout;
 import dev.dcore.kernel.store.mvcc.KvRetention;
 import java.time.Duration;
@@ -41,7 +40,7 @@ class EtcdHistoryTest {
 
   @BeforeEach
   void start() throws Exception {
-    replica = new EtcdReplica(StoreLimits.DEFAULT, JournalRetention.SUMMARY_VERSION);
+    replica = new EtcdReplica(StoreLimits.DEFAULT, StoreVersion.JOURNAL_SUMMARY);
   }
 
   @Test
@@ -69,7 +68,7 @@ class EtcdHistoryTest {
 
   @Test
   void whileOlderReplicasRemainTheRevisionIsThePosition() throws Exception {
-    replica = new EtcdReplica(StoreLimits.DEFAULT, EtcdCommands.VERSION);
+    replica = new EtcdReplica(StoreLimits.DEFAULT, StoreVersion.ETCD);
     long written = put("k");
 
     assertEquals(written + 1, replica.write(new EtcdRequest.LeaseGrant(7, 10)).revision());

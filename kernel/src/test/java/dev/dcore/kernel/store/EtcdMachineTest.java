@@ -486,8 +486,8 @@ class EtcdMachineTest {
 
   @Test
   void aClusterIdWaitsForItsVersionAndTheFirstOneStays() throws Exception {
-    EtcdReplica earlier = new EtcdReplica(StoreLimits.DEFAULT, EtcdCommands.VERSION);
-    EtcdReplica fresh = new EtcdReplica(StoreLimits.DEFAULT, EtcdCommands.CLUSTER_ID_VERSION);
+    EtcdReplica earlier = new EtcdReplica(StoreLimits.DEFAULT, StoreVersion.ETCD);
+    EtcdReplica fresh = new EtcdReplica(StoreLimits.DEFAULT, StoreVersion.CLUSTER_ID);
 
     fresh.write(new EtcdRequest.ProposeClusterId(7));
 

@@ -15,7 +15,7 @@ final class EtcdReplica {
   long nowNanos;
 
   EtcdReplica() throws Exception {
-    this(StoreLimits.DEFAULT, EtcdCommands.VERSION);
+    this(StoreLimits.DEFAULT, StoreVersion.ETCD);
   }
 
   EtcdReplica(StoreLimits limits, int version) throws Exception {

@@ -43,7 +43,7 @@ final class FenceTest {
 
   @Test
   void aKeyThatWasCreatedAgainIsAnotherGrant() throws Exception {
-    acquire(Fence.VERSION);
+    acquire(StoreVersion.FENCE);
     var _ = replica.write(KvOp.Delete.of(LOCK));
     assertRefused(put(1));
     var _ = replica.write(new KvOp.Put(LOCK, LOCK, LEASE));
@@ -52,7 +52,7 @@ final class FenceTest {
 
   @Test
   void aRetryAfterTheLossGetsTheResultOfItsFirstAttempt() throws Exception {
-    acquire(Fence.VERSION);
+    acquire(StoreVersion.FENCE);
     assertInstanceOf(Applied.Executed.class, replica.apply(put(1)));
     var _ = replica.write(new KvMutation.RevokeLease(LEASE));
     assertInstanceOf(Applied.Repeated.class, replica.apply(put(1)));
@@ -60,7 +60,7 @@ final class FenceTest {
 
   @Test
   void aGrantThatARestoreBringsBackIsLost() throws Exception {
-    acquire(Fence.VERSION);
+    acquire(StoreVersion.FENCE);
     replica.state.beginEra(1_000_000, new TreeMap<>());
     replica.companion.restored(replica.state.reader());
     assertNotNull(KvState.item(replica.state.reader(), LOCK));
@@ -69,7 +69,7 @@ final class FenceTest {
 
   @Test
   void beforeAllReplicasKnowFencesTheLeaderChecksThemAndLogsNone() throws Exception {
-    acquire(Fence.VERSION - 1);
+    acquire(StoreVersion.FENCE - 1);
     var logged = (Operation.Execute) replica.state.withSupportedFence(put(1));
     assertEquals(Fence.NONE, logged.fence());
     var _ = replica.apply(logged);

@@ -143,7 +143,7 @@ class HistoryRetentionTest {
     assertEquals(0, historyBytes());
 
     long before = state.position() - 10;
-    apply(new Operation.AllowVersion(KvRetention.VERSION));
+    apply(new Operation.AllowVersion(StoreVersion.JOURNAL));
     churn(10);
     List<ChangePage.Changed> changes =
         state.reader().changesAfter(KEYS, before, 99, 1 << 20).changes();
@@ -159,7 +159,7 @@ class HistoryRetentionTest {
 
   private void begin(HistoryLimits limits) throws Exception {
     open(limits);
-    apply(new Operation.AllowVersion(KvRetention.VERSION));
+    apply(new Operation.AllowVersion(StoreVersion.JOURNAL));
   }
 
   private void open(HistoryLimits limits) {
@@ -174,7 +174,7 @@ class HistoryRetentionTest {
 
   private void churn(int writes) throws Exception {
     for (int i = 0; i < writes; i++) {
-      put("k", state.version() < KvRetention.VERSION ? 100 : 1_000);
+      put("k", state.version() < StoreVersion.JOURNAL ? 100 : 1_000);
     }
   }
 
@@ -205,11 +205,11 @@ class HistoryRetentionTest {
   }
 
   private Operation due(long idleNanos) {
-    return state.historyDue(abilities(), allKnown ? KvRetention.VERSION : 0, idleNanos);
+    return state.historyDue(abilities(), allKnown ? StoreVersion.JOURNAL : 0, idleNanos);
   }
 
   private Abilities abilities() {
-    return new Abilities(KvRetention.VERSION, capacity, List.of());
+    return new Abilities(StoreVersion.JOURNAL, capacity, List.of());
   }
 
   private void apply(Operation operation) throws Exception {

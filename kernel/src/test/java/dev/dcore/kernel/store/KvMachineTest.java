@@ -103,11 +103,11 @@ class KvMachineTest {
   void aSwapOnlyReadsUntilAllReplicasKnowIt() throws Exception {
     KvMutation swap = KvSwap.of(bytes("k"), bytes("old"), bytes("new"), KvSwap.KEPT_LEASE);
     apply(put("k", "old"));
-    for (int version : List.of(KvSwap.VERSION - 1, KvSwap.VERSION)) {
+    for (int version : List.of(StoreVersion.SWAP - 1, StoreVersion.SWAP)) {
       var _ =
           state.apply(
               ++position, new ReplicatedEntry(0, new Operation.AllowVersion(version)).encode());
-      assertEquals(version == KvSwap.VERSION, ((KvAnswer.Decided) apply(swap)).succeeded());
+      assertEquals(version == StoreVersion.SWAP, ((KvAnswer.Decided) apply(swap)).succeeded());
     }
   }
 

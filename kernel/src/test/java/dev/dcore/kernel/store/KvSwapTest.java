@@ -10,12 +10,13 @@ import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class KvSwapTest {
   private static final byte[] KEY = Bytes.utf8("key");
   private static final KvMutation.Txn SWAP = KvSwap.of(KEY, KEY, new byte[100], 0);
-  private static final Abilities FULL = new Abilities(RefusedSwap.VERSION, 1, List.of());
+  private static final Abilities FULL = new Abilities(StoreVersion.REQUIRED, 1, List.of());
 
   private final ReplicatedState state =
       new ReplicatedState(
@@ -31,20 +32,20 @@ final class KvSwapTest {
 
     for (byte[] swap : List.of(withElse(new KvOp.Get(KEY)), withElse())) {
       byte[] comparison =
-          new RefusedSwap(Objects.requireNonNull(KvSwap.comparisonIn(swap)), "full").asMismatch();
+          new RefusedSwap(Objects.requireNonNull(comparisonIn(swap)), "full").asMismatch();
       assertEquals(state.resultBytesMax(swap, 0, 0), state.resultBytesMax(comparison, 0, 0));
     }
   }
 
   @Test
   void aSwapThatDoesMoreThanReadItsKeyHasNoComparison() {
-    assertNull(KvSwap.comparisonIn(withElse(new KvOp.Put(KEY, KEY))));
-    assertNull(KvSwap.comparisonIn(withElse(new KvOp.Get(Bytes.utf8("other")))));
+    assertNull(comparisonIn(withElse(new KvOp.Put(KEY, KEY))));
+    assertNull(comparisonIn(withElse(new KvOp.Get(Bytes.utf8("other")))));
   }
 
   @Test
   void aRetryStaysRefusedAtANewLeaderThatHasRoom() throws UnknownCommand {
-    Operation swap = matchingSwap(RefusedSwap.VERSION);
+    Operation swap = matchingSwap();
     var refused = new ClientReply.Rejected(ErrorCode.STORE_FULL, state.refusal(swap, 0, FULL));
 
     assertEquals(refused, state.reply(apply(substitute(swap))));
@@ -54,18 +55,13 @@ final class KvSwapTest {
   }
 
   @Test
-  void theRefusalStandsWhileOlderReplicasRemain() throws UnknownCommand {
-    assertNull(state.substitute(matchingSwap(RefusedSwap.VERSION - 1), 0, FULL));
-  }
-
-  @Test
   void aClientCannotSubmitARefusedSwap() throws UnknownCommand {
-    Operation forged = substitute(matchingSwap(RefusedSwap.VERSION));
+    Operation forged = substitute(matchingSwap());
     assertEquals(ErrorCode.UNSUPPORTED, state.codedRefusal(forged, 0, FULL).code());
   }
 
-  private Operation matchingSwap(int version) throws UnknownCommand {
-    var _ = apply(new Operation.AllowVersion(version));
+  private Operation matchingSwap() throws UnknownCommand {
+    var _ = apply(new Operation.AllowVersion(StoreVersion.REQUIRED));
     var _ = apply(Operation.Execute.once(KvMessages.MUTATIONS.encode(new KvOp.Put(KEY, KEY))));
     var opened = (Applied.Opened) apply(new Operation.OpenSession(1));
     return new Operation.Execute(opened.session(), 1, 1, KvMessages.MUTATIONS.encode(SWAP));
@@ -82,5 +78,9 @@ final class KvSwapTest {
   private static byte[] withElse(KvOp... steps) {
     return KvMessages.MUTATIONS.encode(
         new KvMutation.Txn(SWAP.compares(), SWAP.then(), List.of(steps)));
+  }
+
+  private static KvMutation.@Nullable Txn comparisonIn(byte[] command) {
+    return ((KvSwap) TxnCommand.of(command)).comparison();
   }
 }

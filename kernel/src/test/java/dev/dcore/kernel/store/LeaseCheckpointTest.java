@@ -41,7 +41,7 @@ class LeaseCheckpointTest {
 
   @Test
   void aNewLeaderCountsFromTheLastRenewal() throws Exception {
-    grant(LeaseCheckpoint.VERSION, 1_000);
+    grant(StoreVersion.LEASE_CHECKPOINT, 1_000);
     assertEquals(600 + SLACK, remainingAfter(400));
 
     replica.apply(checkpointDue());
@@ -54,7 +54,7 @@ class LeaseCheckpointTest {
 
   @Test
   void attachingAKeyKeepsTheCheckpoint() throws Exception {
-    replica = new EtcdReplica(StoreLimits.DEFAULT, LeaseCheckpoint.VERSION);
+    replica = new EtcdReplica(StoreLimits.DEFAULT, StoreVersion.LEASE_CHECKPOINT);
     replica.write(new KvMutation.GrantLease(5, Duration.ofSeconds(1_000).toNanos()));
     replica.pass(Duration.ofSeconds(400).toNanos());
     replica.write(new KvOp.Put(Bytes.utf8("k"), Bytes.utf8("v"), 5));
@@ -66,7 +66,7 @@ class LeaseCheckpointTest {
 
   @Test
   void aShortLeaseCausesNoWrites() throws Exception {
-    grant(LeaseCheckpoint.VERSION, 299);
+    grant(StoreVersion.LEASE_CHECKPOINT, 299);
 
     assertEquals(299, remainingAfter(200));
     assertNull(checkpointDue());
@@ -75,12 +75,12 @@ class LeaseCheckpointTest {
 
   @Test
   void aLeaseOfAnOlderReleaseAgesFromTheUpgrade() throws Exception {
-    grant(LeaseCheckpoint.VERSION - 1, 1_000);
+    grant(StoreVersion.LEASE_CHECKPOINT - 1, 1_000);
     assertEquals(1_000, remainingAfter(400));
     assertNull(checkpointDue());
     assertFalse(replica.state.allows(LeaseCheckpoint.INHERITED.encode()));
 
-    replica.apply(new Operation.AllowVersion(LeaseCheckpoint.VERSION));
+    replica.apply(new Operation.AllowVersion(StoreVersion.LEASE_CHECKPOINT));
     for (int remaining = 700; remaining > 0; remaining -= 300) {
       replica.pass(0);
       assertEquals(remaining + SLACK, remainingAfter(300));
@@ -89,7 +89,7 @@ class LeaseCheckpointTest {
 
   @Test
   void aRestoredLeaseAgesFromTheRestore() throws Exception {
-    grant(LeaseCheckpoint.VERSION, 1_000);
+    grant(StoreVersion.LEASE_CHECKPOINT, 1_000);
     assertEquals(100 + SLACK, remainingAfter(900));
 
     replica.state.beginEra(1_000_000, new TreeMap<>());
@@ -101,7 +101,7 @@ class LeaseCheckpointTest {
 
   @Test
   void aClientCannotProposeACheckpoint() throws Exception {
-    grant(LeaseCheckpoint.VERSION, 1_000);
+    grant(StoreVersion.LEASE_CHECKPOINT, 1_000);
 
     assertFalse(replica.refusal(new LeaseCheckpoint(LeaseKind.ETCD, ID).encode()).isEmpty());
   }

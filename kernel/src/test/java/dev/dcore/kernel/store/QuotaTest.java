@@ -237,11 +237,8 @@ class QuotaTest {
   }
 
   @Test
-  void aQuotaNeedsUpgradedReplicasAndAValidPrefix() {
+  void aQuotaNeedsAValidPrefix() {
     byte[] set = quota(new SetLimit("a/", 1));
-    var _ = store.apply(new Operation.AllowVersion(4));
-    assertEquals(ErrorCode.UNSUPPORTED, refusal(set).code());
-
     var _ = store.apply(new Operation.AllowVersion(5));
     assertEquals("", refusal(set).sentence());
     for (var wrong :
@@ -253,7 +250,7 @@ class QuotaTest {
   }
 
   private void upgrade() {
-    var _ = store.apply(new Operation.AllowVersion(QuotaLedger.TEAMS_VERSION));
+    var _ = store.apply(new Operation.AllowVersion(StoreVersion.TEAMS));
   }
 
   private static byte[] etcd(EtcdRequest.Command command) {

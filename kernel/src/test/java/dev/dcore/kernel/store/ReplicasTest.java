@@ -89,7 +89,7 @@ class ReplicasTest {
     }
     if (position > 1_000 && !journaled) {
       journaled = true;
-      return new Operation.AllowVersion(KvRetention.VERSION);
+      return new Operation.AllowVersion(StoreVersion.JOURNAL);
     }
     if (journaled && draw.chance(0.03)) {
       KvRetention limits =

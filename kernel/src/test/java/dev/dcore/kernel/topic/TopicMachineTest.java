@@ -212,13 +212,11 @@ class TopicMachineTest {
   }
 
   @Test
-  void moveOfASubscriberThatIsReadUpgradesOnlyWhenNoReplicaIsOlder() throws UnknownCommand {
+  void moveOfASubscriberThatIsReadUpgradesOnlyWhenAllVotersCan() throws UnknownCommand {
     TopicCommand move = new TopicCommand.Move("t", "s", 1);
     assertEquals("", refusal(move, ".topic/1"), "older voters know the first command");
     long reader = follow(1, 0, 1, 10).reader();
-    assertEquals("", refusal(move, ".topic/2"));
-
-    apply(new Operation.AllowVersion(3));
+    assertEquals("", refusal(move, ".topic/1"));
     assertEquals(TopicMachine.NEEDS_UPGRADE, refusal(move, ".topic/2"));
     var _ = follow(2, reader, 1, 0);
     assertEquals("", refusal(move, ".topic/2"));
@@ -229,8 +227,6 @@ class TopicMachineTest {
     long _ = publish(1, "a", "b", "c");
     long reader = follow(1, 0, 1, 10).reader();
     TopicCommand skip = new TopicCommand.Skip("t", "s", 2);
-    apply(new Operation.AllowVersion(4));
-    assertTrue(refusal(skip, ".topic/2").contains("not all agents"));
     apply(new Operation.AllowVersion(5));
     assertTrue(refusal(skip, ".topic/2").contains("next message is 1"));
     assertEquals(new TopicAnswer.Changed(false, false), topics.apply(2, skip));
@@ -244,15 +240,6 @@ class TopicMachineTest {
     assertEquals(4, follow(4, follow(4, 0, 1, 10).reader(), 4, 10).next());
     assertEquals(new TopicAnswer.Changed(false, false), topics.apply(4, skip));
     assertEquals(4, listed().getFirst().subscribers().getFirst().next());
-  }
-
-  @Test
-  void ackIsRefusedUntilAllReplicasKnowIt() throws UnknownCommand {
-    TopicCommand ack = new TopicCommand.Ack("t", "s", 1, 1);
-    apply(new Operation.AllowVersion(4));
-    assertTrue(refusal(ack, ".topic/2").contains("not all agents"));
-    apply(new Operation.AllowVersion(5));
-    assertEquals("", refusal(ack, ".topic/2"));
   }
 
   @Test
@@ -378,7 +365,7 @@ class TopicMachineTest {
   @Test
   void restoredStoreWaitsOutTheLongestLeaseThatTheSubscriberHasHad() throws UnknownCommand {
     TopicCommand longer = new TopicCommand.Follow("t", "s", 0, 1, 600 * SECOND);
-    assertEquals("", refusal(longer, ".topic/2"), "an older replica would stop");
+    assertEquals("", refusal(longer, ".topic/1"), "an older voter would stop");
     apply(new Operation.AllowVersion(3));
     assertEquals("", refusal(new TopicCommand.Follow("t", "s", 0, 1, 30 * SECOND), ".topic/2"));
     assertEquals(TopicMachine.NEEDS_UPGRADE, refusal(longer, ".topic/2"));

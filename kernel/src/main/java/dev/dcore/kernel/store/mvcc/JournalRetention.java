@@ -40,11 +40,6 @@ public final class JournalRetention {
 
   public static final KeyRange KEYS = KeyRange.ofPrefix(PREFIX);
 
-  /// The version of the key-value store that introduced the journal's *summary*. The summary has a
-  /// bounded size, and records which keys were changed in the discarded history. From this version
-  /// on, the revision that etcd's API reports is that of the last key change.
-  public static final int SUMMARY_VERSION = 5;
-
   /// The prefix of the reserved `dcore/` keys. The summary omits them, because it is used only for
   /// etcd's API, in which they are invisible.
   private static final byte[] HIDDEN = Bytes.joined(PREFIX, EtcdKeys.reservedPrefix());

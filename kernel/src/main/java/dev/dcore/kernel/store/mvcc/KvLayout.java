@@ -20,7 +20,7 @@ import java.util.Arrays;
 /// b lease:8 key   01 if ownsLease, else empty    attachment to an etcd lease
 /// c               revision:8                     last compaction through etcd's API
 /// i               id:8                           cluster id in etcd's API
-/// t               time:8                         checkpoint of the long leases of older releases
+/// t               time:8                         checkpoint of the long leases that have none
 /// ```
 ///
 /// An *attachment* lists a key under its lease, so that revoking the lease finds the key. A data

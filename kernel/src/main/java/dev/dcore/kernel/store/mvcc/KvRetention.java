@@ -25,10 +25,6 @@ public record KvRetention(long nanos, long bytes, long capacity) {
   /// The limits that apply until a leader sets others. They are small enough for every replica.
   public static final KvRetention INITIAL = new KvRetention(Duration.ofMinutes(5).toNanos(), 0, 0);
 
-  /// The state machine version that introduced this command and long-term key history
-  /// ([JournalRetention]).
-  public static final int VERSION = 4;
-
   static final int BYTES = 1 + 3 * Long.BYTES;
 
   /// No other command of the key-value store may have this type.
