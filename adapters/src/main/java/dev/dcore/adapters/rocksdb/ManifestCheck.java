@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The record is ignored if it does not name the current manifest. That happens if RocksDB has
-/// since started a new manifest, or if an earlier release has opened the database.
+/// since started a new manifest, or if a program that keeps no record has opened the database.
 final class ManifestCheck {
   private static final String FILE = "FLUSHED";
   private static final Pattern RECORD = Pattern.compile("(MANIFEST-\\d+) (\\d{1,9}) (\\d{1,10})");

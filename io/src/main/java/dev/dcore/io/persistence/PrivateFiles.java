@@ -169,7 +169,7 @@ public final class PrivateFiles {
   }
 
   /// Restricts the permissions of the files that nodes have created in a directory, so that only
-  /// their owner can access them. An earlier release or the user may have left them accessible to
+  /// their owner can access them. A copy or a change by hand may have left them accessible to
   /// others.
   public static void tighten(Path directory) throws IOException {
     for (Path exposed : openToOthers(directory)) {

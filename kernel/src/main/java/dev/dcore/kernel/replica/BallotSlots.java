@@ -237,6 +237,8 @@ public final class BallotSlots {
     saved = new Contents(Ballot.LOST, true, null, null, List.of(), null);
   }
 
+  /// Starts over with an empty ballot after the saved one was lost. This is safe only for an
+  /// unreplicated store, where no peer relies on this node's vote.
   void reset() {
     saved = new Contents(Ballot.NONE, null);
   }

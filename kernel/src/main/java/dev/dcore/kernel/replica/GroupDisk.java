@@ -24,7 +24,6 @@ import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
-import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.StoreAnswer;
@@ -326,12 +325,12 @@ final class GroupDisk {
     return readOnly;
   }
 
-  EntryTerms terms() {
-    return terms;
+  BallotSlots ballots() {
+    return ballots;
   }
 
-  Ballot ballot() {
-    return ballots.saved();
+  EntryTerms terms() {
+    return terms;
   }
 
   /// Returns the problems to report in the status, separated by semicolons.
@@ -346,7 +345,7 @@ final class GroupDisk {
       messages.add(
           "this replica does not vote until it knows what it has lost from its log or its ballot:"
               + " start the other voters"
-              + (ballot().lost()
+              + (ballots.saved().lost()
                   ? ", and if they elect no leader, follow the procedure for a lost majority"
                   : ""));
     }
@@ -384,54 +383,10 @@ final class GroupDisk {
         });
   }
 
-  /// The group's number and first voters; null if none was recorded.
-  @Nullable GroupOrigin origin() {
-    return ballots.origin();
-  }
-
-  /// Returns the voters that were last saved with the ballot. See [BallotSlots#latestVoters].
-  List<NodeId> latestVoters() {
-    return ballots.latestVoters();
-  }
-
-  void saveVoters(long nowNanos, List<NodeId> voters) {
-    ballots.saveVoters(nowNanos, voters);
-  }
-
-  /// Returns the restored store to which this replica is moving, or null. See
-  /// [BallotSlots#successor].
-  @Nullable StoreEra successor() {
-    return ballots.successor();
-  }
-
-  void saveSuccessor(long nowNanos, @Nullable StoreEra era) {
-    ballots.saveSuccessor(nowNanos, era);
-  }
-
-  /// Resets the ballot for a move to another group. See [BallotSlots#switchGroup].
-  void switchGroup(long nowNanos, GroupOrigin origin, List<NodeId> voters) {
-    ballots.switchGroup(nowNanos, origin, voters);
-  }
-
-  /// Returns the number of the group that the ballot on disk belongs to.
-  long savedGroup() {
-    return ballots.savedGroup();
-  }
-
-  /// Starts over with an empty ballot after the saved one was lost. This is safe only for an
-  /// unreplicated store, where no peer relies on this node's vote.
-  void resetBallot() {
-    ballots.reset();
-  }
-
   /// Records that the ballot is lost in a group that has other voters.
   void markBallotLost() {
     ballots.markLost();
     noteLoss(BALLOT_LOST);
-  }
-
-  void save(long nowNanos, Ballot ballot, GroupOrigin origin) {
-    ballots.save(nowNanos, ballot, origin);
   }
 
   /// Saves the group's number and first voters, on a replica that has not voted yet.

@@ -16,15 +16,15 @@ import java.util.List;
 /// changes only if the replica moves to a store that was restored from a backup ([Succession]).
 final class GroupIdentity {
   private final NodeId self;
-  private final GroupDisk disk;
+  private final BallotSlots ballots;
   private GroupOrigin origin = new GroupOrigin(GroupOrigin.UNKNOWN, List.of());
 
   /// The newest term and vote, which may not be durable yet.
   private Ballot ballot = Ballot.NONE;
 
-  GroupIdentity(NodeId self, GroupDisk disk) {
+  GroupIdentity(NodeId self, BallotSlots ballots) {
     this.self = self;
-    this.disk = disk;
+    this.ballots = ballots;
   }
 
   long group() {
@@ -42,13 +42,13 @@ final class GroupIdentity {
 
   /// Adopts the ballot that is saved on disk, and returns it.
   Ballot loadBallot() {
-    ballot = disk.ballot();
+    ballot = ballots.saved();
     return ballot;
   }
 
   void saveBallot(long nowNanos, Ballot next) {
     ballot = next;
-    disk.save(nowNanos, next, origin);
+    ballots.save(nowNanos, next, origin);
   }
 
   /// Returns whether Raft may process the message, which requires that the sender is in the same
@@ -81,7 +81,7 @@ final class GroupIdentity {
   /// Saves the current voters in the ballot files, so that a replica that loses its log still knows
   /// whether other nodes hold the data. See [BallotSlots#latestVoters].
   void saveVotersIfChanged(long nowNanos, Raft raft) {
-    List<NodeId> saved = disk.latestVoters();
+    List<NodeId> saved = ballots.latestVoters();
     List<NodeId> initialVoters = origin.voters();
     boolean wasInitiallySoleVoter =
         initialVoters.size() == 1 && initialVoters.getFirst().equals(self);
@@ -96,8 +96,8 @@ final class GroupIdentity {
     if (raft.whole()
         && !current.joint()
         && !current.voters().equals(saved)
-        && disk.origin() != null) {
-      disk.saveVoters(nowNanos, current.voters());
+        && ballots.origin() != null) {
+      ballots.saveVoters(nowNanos, current.voters());
     }
   }
 }

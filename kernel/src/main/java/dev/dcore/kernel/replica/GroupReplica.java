@@ -160,7 +160,7 @@ public final class GroupReplica {
         };
     this.driver =
         new RaftDriver(newRaft, choices, steps, new EffectQueue<>(this::onEffect, this::advance));
-    this.identity = new GroupIdentity(self, files);
+    this.identity = new GroupIdentity(self, files.ballots());
     this.log = new GroupLog(pace, files::log, files::toLog, outputs::send);
     this.catchUp =
         new CatchUpReader(
@@ -602,7 +602,7 @@ public final class GroupReplica {
   private void onInstalled(long nowNanos, Boundary boundary) {
     if (succession.isBeginning()) {
       succession.onInstalled(nowNanos);
-      disk.saveVoters(nowNanos, boundary.configuration().voters());
+      disk.ballots().saveVoters(nowNanos, boundary.configuration().voters());
       restartRaft(nowNanos, boundary);
     } else if (phase.hasOpened()) {
       driver.step(nowNanos, new RaftInput.Installed(boundary));
@@ -666,7 +666,7 @@ public final class GroupReplica {
     applier.onRecovered(boundary, entries, identity.group());
     outputs.trace(new GroupTrace.Opened(applied, boundary.index(), entries.size(), ballot.term()));
     log.onRecovered(entries, applied);
-    driver.raft().recallVoters(disk.latestVoters());
+    driver.raft().recallVoters(disk.ballots().latestVoters());
     driver.step(
         nowNanos,
         new RaftInput.Start(
@@ -676,7 +676,7 @@ public final class GroupReplica {
 
   /// Returns the start of an empty log, so that the leader of a restored group sends its snapshot.
   private Boundary emptyBoundary() {
-    return new Boundary(0, 0, Configuration.of(disk.latestVoters()));
+    return new Boundary(0, 0, Configuration.of(disk.ballots().latestVoters()));
   }
 
   private void startWithoutLog(long nowNanos, Boundary boundary) {
@@ -688,10 +688,11 @@ public final class GroupReplica {
 
   /// Replaces Raft with an instance for the group that the saved ballot names.
   private void restartRaft(long nowNanos, Boundary boundary) {
-    identity.setOrigin(Invariant.present(disk.origin(), "the ballot must name the new group"));
+    identity.setOrigin(
+        Invariant.present(disk.ballots().origin(), "the ballot must name the new group"));
     log.stop();
     log.onReplaced();
-    log.onBallotSaved(disk.ballot(), disk.ballot());
+    log.onBallotSaved(disk.ballots().saved(), disk.ballots().saved());
     applier.reset();
     driver.reset(identity.group());
     startWithoutLog(nowNanos, boundary);
@@ -787,7 +788,7 @@ public final class GroupReplica {
       log.onBallotSaved(ballot, identity.ballot());
       if (phase.hasOpened()) {
         driver.step(nowNanos, new RaftInput.BallotSaved(ballot));
-        succession.onBallotSaved(nowNanos, disk.savedGroup());
+        succession.onBallotSaved(nowNanos, disk.ballots().savedGroup());
       }
     }
 

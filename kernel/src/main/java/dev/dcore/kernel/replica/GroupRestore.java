@@ -44,6 +44,8 @@ public final class GroupRestore {
   /// without its log would look like data loss at the next start.
   public static final List<String> BALLOTS = BallotSlots.NAMES;
 
+  private static final NewEra UNUSED_ERA = new NewEra(0, 0);
+
   private final Disk disk;
   private final NodeId self;
   private final GroupConfig config;
@@ -59,18 +61,6 @@ public final class GroupRestore {
   private int checkpointsLeft = CheckpointConfig.KEPT_MIN;
   private Boundary found = NOTHING;
   private SortedMap<String, byte[]> ballots = new TreeMap<>();
-
-  /// Creates a restore that does not derive its first index from the wall clock. The index is
-  /// chosen to be higher than both the backup's last index and that of `replaced`.
-  public GroupRestore(
-      Disk disk,
-      OrderedBytes backend,
-      NodeId self,
-      GroupConfig config,
-      @Nullable Runnable loadBackup,
-      Boundary replaced) {
-    this(disk, backend, self, config, loadBackup, replaced, new NewEra(0, 0));
-  }
 
   /// Creates a restore.
   ///
@@ -104,7 +94,7 @@ public final class GroupRestore {
   /// [#found] returns the checkpoint's boundary.
   public static GroupRestore look(
       Disk disk, OrderedBytes backend, NodeId self, GroupConfig config) {
-    return new GroupRestore(disk, backend, self, config, null, NOTHING);
+    return new GroupRestore(disk, backend, self, config, null, NOTHING, UNUSED_ERA);
   }
 
   /// Creates an instance that writes the backup without choosing its era. The replica must be given
@@ -114,7 +104,8 @@ public final class GroupRestore {
   /// @param loadBackup a task that clears the backend and writes the whole backup to it
   public static GroupRestore stage(
       Disk disk, OrderedBytes backend, NodeId self, GroupConfig config, Runnable loadBackup) {
-    GroupRestore restore = new GroupRestore(disk, backend, self, config, loadBackup, NOTHING);
+    GroupRestore restore =
+        new GroupRestore(disk, backend, self, config, loadBackup, NOTHING, UNUSED_ERA);
     restore.stagesOnly = true;
     return restore;
   }

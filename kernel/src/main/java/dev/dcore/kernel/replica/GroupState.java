@@ -6,6 +6,7 @@ import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.Raft;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.migration.StandaloneStoreFormat1;
 import dev.dcore.kernel.persistence.state.ByteWrites;
@@ -181,9 +182,8 @@ final class GroupState {
   /// release cannot use them.
   void reload() {
     state.reload();
-    // strange() returns why this release cannot use the state, or an empty string if it can.
-    String unsupported = state.strange();
-    failure = unsupported.isEmpty() ? null : ReplicaFailure.of(unsupported);
+    Refusal unsupported = state.versionRefusal();
+    failure = unsupported.isEmpty() ? null : ReplicaFailure.of(unsupported.sentence());
   }
 
   GroupAnswer query(byte[] question) {

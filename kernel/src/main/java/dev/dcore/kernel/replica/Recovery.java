@@ -112,7 +112,7 @@ final class Recovery {
       state.reload();
       onStateReplaced.run();
     }
-    if (lacksOwnStore() && (old || disk.origin() == null)) {
+    if (lacksOwnStore() && (old || disk.ballots().origin() == null)) {
       oldStore = new StandaloneStoreFormat1(state.backend(), index);
     }
   }
@@ -125,7 +125,7 @@ final class Recovery {
 
   /// Whether the node is configured with its own store, but has none in the current format.
   private boolean lacksOwnStore() {
-    GroupOrigin saved = disk.origin();
+    GroupOrigin saved = disk.ballots().origin();
     return ownStore && !state.own() && (saved == null || !saved.own());
   }
 
@@ -134,7 +134,7 @@ final class Recovery {
   /// @param suspect whether the files show signs that entries were lost from the end of the log
   Next onLogRead(long nowNanos, List<Entry> entries, boolean suspect) {
     logSuspect = suspect;
-    GroupOrigin saved = disk.origin();
+    GroupOrigin saved = disk.ballots().origin();
     boolean old =
         StandaloneStoreFormat1.isIn(state.backend())
             || (saved == null && StandaloneStoreFormat1.isIn(disk.log()));
@@ -146,7 +146,7 @@ final class Recovery {
                   + " empty directory to create a replica"));
     }
     if (lacksOwnStore()) {
-      boolean hasVoted = !disk.ballot().equals(Ballot.NONE);
+      boolean hasVoted = !disk.ballots().saved().equals(Ballot.NONE);
       boolean empty = state.position() == 0 && saved == null && !hasVoted && entries.isEmpty();
       return old || empty
           ? beginOwnStore()
@@ -158,7 +158,7 @@ final class Recovery {
     if (saved == null && !hadBallot(entries) && (state.staged() || !era.isNone())) {
       return beginEra();
     }
-    if (saved != null && state.isJustTakenOver() && disk.successor() == null) {
+    if (saved != null && state.isJustTakenOver() && disk.ballots().successor() == null) {
       Boundary first = state.boundary(configuredVoters);
       GroupOrigin origin = originOfTakeOver(first);
       if (saved.group() != origin.group()) {
@@ -185,7 +185,7 @@ final class Recovery {
     Boundary checkpoint = state.boundary(saved == null ? configuredVoters : saved.voters());
     RecoveredLog log = RecoveredLog.of(entries, checkpoint);
     if (saved == null && ownStore) {
-      disk.resetBallot();
+      disk.ballots().reset();
     } else if (saved == null && hadBallot(entries)) {
       if (log.configuration().decidesAlone(self)) {
         return new Next.Fail(
@@ -196,7 +196,7 @@ final class Recovery {
       }
       disk.markBallotLost();
     }
-    logSuspect |= disk.ballot().lost();
+    logSuspect |= disk.ballots().saved().lost();
     if (state.failure() != null) {
       return new Next.Fail(state.failure());
     }
@@ -207,7 +207,7 @@ final class Recovery {
     identity.setOrigin(saved == null ? newOrigin(checkpoint) : saved);
     ReplicaFailure wrongVoters =
         saved == null ? null : saved.checkVoters(configuredVoters, log.configuration());
-    if (wrongVoters != null && disk.successor() == null) {
+    if (wrongVoters != null && disk.ballots().successor() == null) {
       return new Next.Fail(wrongVoters);
     }
     if (log.installInterrupted()) {
@@ -220,14 +220,14 @@ final class Recovery {
   /// its own vote before it appends, and a follower saves the leader's term before it is sent
   /// entries. A restore also saves a ballot before it writes the log.
   private boolean hadBallot(List<Entry> entries) {
-    return !entries.isEmpty() || disk.ballot().lost();
+    return !entries.isEmpty() || disk.ballots().saved().lost();
   }
 
   private GroupOrigin newOrigin(Boundary checkpoint) {
     if (ownStore) {
       return new GroupOrigin(GroupOrigin.OWN, configuredVoters);
     }
-    return disk.ballot().lost()
+    return disk.ballots().saved().lost()
         ? new GroupOrigin(GroupOrigin.UNKNOWN, configuredVoters)
         : GroupOrigin.of(checkpoint, self);
   }
@@ -274,10 +274,10 @@ final class Recovery {
   /// Whether the group has other voters. This does not consult the log, because the log may be
   /// damaged.
   boolean othersHoldData() {
-    if (!disk.latestVoters().isEmpty()) {
-      return !disk.latestVoters().equals(List.of(self));
+    if (!disk.ballots().latestVoters().isEmpty()) {
+      return !disk.ballots().latestVoters().equals(List.of(self));
     }
-    GroupOrigin saved = disk.origin();
+    GroupOrigin saved = disk.ballots().origin();
     List<NodeId> first = saved == null ? configuredVoters : saved.voters();
     return !state.boundary(first).configuration().isOnly(self);
   }

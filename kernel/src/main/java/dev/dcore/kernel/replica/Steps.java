@@ -1,9 +1,13 @@
 package dev.dcore.kernel.replica;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.cluster.stable.StableInput;
+import dev.dcore.kernel.cluster.swim.SwimInput;
 import dev.dcore.kernel.consensus.RaftEffect;
+import dev.dcore.kernel.consensus.RaftInput;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.DiskOperation;
+import dev.dcore.kernel.persistence.log.LogInput;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import java.util.function.Consumer;
 
@@ -32,7 +36,7 @@ public final class Steps {
   /// @param protocol the protocol that receives the input
   public void input(Object protocol, Object input) {
     if (enabled) {
-      trace.accept(new RuntimeTrace.Stepped(StepText.name(protocol), StepText.describe(input)));
+      trace.accept(new RuntimeTrace.Stepped(name(protocol), describe(input)));
     }
   }
 
@@ -41,13 +45,13 @@ public final class Steps {
   /// @param handlerName the name of the method that handles the effect
   public void effect(Object effect, String handlerName) {
     if (enabled) {
-      trace.accept(new RuntimeTrace.Routed(StepText.name(effect), handlerName));
+      trace.accept(new RuntimeTrace.Routed(name(effect), handlerName));
     }
   }
 
   void effect(DiskOperation operation) {
     if (enabled) {
-      trace.accept(new RuntimeTrace.Routed(StepText.name(operation), StepText.method(operation)));
+      trace.accept(new RuntimeTrace.Routed(name(operation), method(operation)));
     }
   }
 
@@ -55,7 +59,55 @@ public final class Steps {
   void effect(RaftEffect effect) {
     if (enabled && !(effect instanceof RaftEffect.Trace)) {
       Object subject = effect instanceof RaftEffect.Send send ? send.message() : effect;
-      trace.accept(new RuntimeTrace.Routed(StepText.name(subject), StepText.destination(effect)));
+      trace.accept(new RuntimeTrace.Routed(name(subject), destination(effect)));
     }
+  }
+
+  /// Returns the input's class name, followed by the kind of message, timer or disk event that it
+  /// carries.
+  private static String describe(Object input) {
+    return switch (input) {
+      case SwimInput.Received received -> "Received " + name(received.message());
+      case SwimInput.TimerFired fired -> "TimerFired " + name(fired.timer());
+      case StableInput.Received received -> "Received " + name(received.message());
+      case StableInput.TimerFired fired -> "TimerFired " + fired.timer();
+      case RaftInput.Received received -> "Received " + name(received.message());
+      case RaftInput.TimerFired fired -> "TimerFired " + fired.timer();
+      case LogInput.Disk completion -> "Disk " + name(completion.event());
+      default -> name(input);
+    };
+  }
+
+  /// Returns the name of the method that handles this Raft effect.
+  private static String destination(RaftEffect effect) {
+    return switch (effect) {
+      case RaftEffect.Send _ -> "GroupLog.send";
+      case RaftEffect.SaveBallot _ -> "GroupIdentity.saveBallot";
+      case RaftEffect.Append _ -> "GroupLog.append";
+      case RaftEffect.TruncateFrom _ -> "GroupLog.truncateFrom";
+      case RaftEffect.ReadLog _ -> "CatchUpReader.read";
+      case RaftEffect.SetTimer _ -> "TimerQueue.set";
+      case RaftEffect.CancelTimer _ -> "TimerQueue.cancel";
+      case RaftEffect.Committed _ -> "EntryApplier.applyBatch";
+      case RaftEffect.Answer _ -> "GroupCallers.onAnswer";
+      case RaftEffect.RoleChanged _ -> "GroupCallers.onRole";
+      case RaftEffect.TakeSnapshot _ -> "SnapshotServer.serve";
+      case RaftEffect.ReleaseSnapshot _ -> "SnapshotServer.release";
+      case RaftEffect.ReadChunk _ -> "SnapshotServer.read";
+      case RaftEffect.Stage _ -> "SnapshotInstaller.stage";
+      case RaftEffect.Unstage _ -> "SnapshotInstaller.drop";
+      case RaftEffect.Install _ -> "SnapshotInstaller.beginLoading";
+      case RaftEffect.Whole _ -> "GroupDisk.onLogComplete";
+      case RaftEffect.Trace _ -> "Tracer.trace";
+    };
+  }
+
+  private static String method(DiskOperation operation) {
+    String name = name(operation);
+    return "Disk." + Character.toLowerCase(name.charAt(0)) + name.substring(1);
+  }
+
+  private static String name(Object object) {
+    return object.getClass().getSimpleName();
   }
 }

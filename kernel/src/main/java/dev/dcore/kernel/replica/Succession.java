@@ -321,7 +321,7 @@ final class Succession {
   /// Restores the stage after a restart. Called after the replica has read its disk and before Raft
   /// starts.
   void onOpened(long nowNanos) {
-    StoreEra laterEra = disk.successor();
+    StoreEra laterEra = disk.ballots().successor();
     successor = laterEra;
     if (laterEra != null) {
       stage = laterEra.group() == identity.group() ? Stage.RECEIVING : Stage.SUPERSEDED;
@@ -337,7 +337,7 @@ final class Succession {
     if (isReceiving() && state.replicated().reader().era() >= successor().position()) {
       stage = Stage.CURRENT;
       successor = null;
-      disk.saveSuccessor(nowNanos, null);
+      disk.ballots().saveSuccessor(nowNanos, null);
     }
     onChange.run();
   }
@@ -357,7 +357,7 @@ final class Succession {
       boolean leaves = !isSuperseded();
       stage = Stage.SUPERSEDED;
       successor = received;
-      disk.saveSuccessor(nowNanos, received);
+      disk.ballots().saveSuccessor(nowNanos, received);
       disk.warn(advice());
       onChange.run();
       if (leaves) {
@@ -409,7 +409,8 @@ final class Succession {
       // not vote before it has the restored state.
       List<NodeId> contacts =
           successor().voters().stream().filter(id -> !id.equals(self)).limit(CONTACTS_MAX).toList();
-      disk.switchGroup(nowNanos, new GroupOrigin(successor().group(), configuredVoters), contacts);
+      disk.ballots()
+          .switchGroup(nowNanos, new GroupOrigin(successor().group(), configuredVoters), contacts);
     }
   }
 

@@ -33,13 +33,7 @@ public final class ClientMessages {
                   .number(1, Applied.Executed::position)
                   .bytes(2, Applied.Executed::result)
                   .build(in -> new Applied.Executed(in.number(1), in.bytes(2), List.of())))
-          .add(
-              2,
-              Applied.Repeated.class,
-              RecordCodec.<Applied.Repeated>of("repeated")
-                  .number(1, Applied.Repeated::position)
-                  .bytes(2, Applied.Repeated::result)
-                  .build(in -> new Applied.Repeated(in.number(1), in.bytes(2))))
+          .plain(2, "repeated", Applied.Repeated.class)
           .plain(3, "opened", Applied.Opened.class, ReplicatedEntry.SESSION)
           .plain(4, "closed", Applied.Closed.class)
           .plain(5, "ticked", Applied.Ticked.class)
@@ -67,12 +61,7 @@ public final class ClientMessages {
                   .bytes(1, ClientCall.Query::query)
                   .flag(2, ClientCall.Query::linearizable)
                   .build(in -> new ClientCall.Query(in.bytes(1), in.flag(2))))
-          .add(
-              3,
-              ClientCall.AskLeader.class,
-              RecordCodec.<ClientCall.AskLeader>of("ask leader")
-                  .bytes(1, ClientCall.AskLeader::question)
-                  .build(in -> new ClientCall.AskLeader(in.bytes(1))))
+          .plain(3, "ask leader", ClientCall.AskLeader.class)
           .plain(4, "unknown", ClientCall.Unknown.class)
           .build();
 

@@ -83,14 +83,11 @@ public final class FeedMessages {
   private static final RecordCodec<Adjust> ADJUST =
       RecordCodec.plain("adjust", Adjust.class, JOIN, ID);
 
-  private static final RecordCodec<Receivers> RECEIVERS =
-      RecordCodec.plain("receivers", Receivers.class, ID);
-
   public static final MessageTable.Typed<Request> REQUESTS =
       new MessageTable.Builder<Request>()
           .plain(16, "open", Open.class)
           .add(17, Adjust.class, ADJUST)
-          .add(18, AdjustEtcd.class, RecordCodec.plain("adjust etcd", AdjustEtcd.class, ADJUST, ID))
+          .plain(18, "adjust etcd", AdjustEtcd.class, ADJUST, ID)
           .typed();
 
   public static final MessageTable.Typed<Notice> NOTICES =
@@ -103,9 +100,9 @@ public final class FeedMessages {
               RecordCodec.<Changed>of("changed")
                   .record(1, WatchMessages.CHANGES, Changed::changes)
                   .build(in -> new Changed(in.record(1, WatchMessages.CHANGES))))
-          .add(6, Receivers.class, RECEIVERS)
+          .plain(6, "receivers", Receivers.class, ID)
           .plain(4, "missed", Missed.class)
-          .add(5, Reached.class, RecordCodec.plain("reached", Reached.class, ID))
+          .plain(5, "reached", Reached.class, ID)
           .typed();
 
   private FeedMessages() {}

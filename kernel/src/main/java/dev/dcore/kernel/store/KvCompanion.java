@@ -1,6 +1,5 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
@@ -27,7 +26,7 @@ import java.util.List;
 /// - A lease that was restored from a backup cannot be renewed, because its holder may have
 ///   released its keys since the backup was taken. The lease still lasts for one more full time to
 ///   live, so that the old holder has stopped before a new one starts.
-final class KvCompanion implements Companion {
+final class KvCompanion extends WatchRequests {
   /// An expiry that is not applied within this time is proposed again.
   static final long EXPIRY_RETRY_NANOS = 1_000_000_000L;
 
@@ -39,7 +38,6 @@ final class KvCompanion implements Companion {
 
   private final LeaseDeadlines leases = new LeaseDeadlines(LeaseKind.NATIVE);
   private final LeaseDeadlines etcdLeases = new LeaseDeadlines(LeaseKind.ETCD);
-  private final WatchRequests watches;
   private boolean isLeader;
 
   /// The earliest time at which to propose [LeaseCheckpoint#INHERITED], or [#NEVER] once it is in
@@ -47,7 +45,7 @@ final class KvCompanion implements Companion {
   private long inheritNanos = NEVER;
 
   KvCompanion(WatchLimits limits) {
-    this.watches = new WatchRequests(limits);
+    super(limits);
   }
 
   @Override
@@ -79,12 +77,7 @@ final class KvCompanion implements Companion {
         }
       }
     }
-    watches.applied(applied.position(), written);
-  }
-
-  @Override
-  public void restored(StateHistory state) {
-    watches.restored(state);
+    onWritten(applied.position(), written);
   }
 
   @Override
@@ -166,55 +159,5 @@ final class KvCompanion implements Companion {
 
   private static long seconds(long nanos) {
     return Duration.ofNanos(nanos).toSeconds();
-  }
-
-  @Override
-  public String watch(long watch, byte[] question, StateHistory state) throws UnknownQuery {
-    return watches.watch(watch, question, state).sentence();
-  }
-
-  @Override
-  public boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
-    return watches.amend(question, state);
-  }
-
-  @Override
-  public List<Occupancy> occupancy() {
-    return watches.occupancy();
-  }
-
-  @Override
-  public void endWatch(long watch) {
-    watches.endWatch(watch);
-  }
-
-  @Override
-  public List<Long> ready() {
-    return watches.ready();
-  }
-
-  @Override
-  public boolean isReady(long watch) {
-    return watches.isReady(watch);
-  }
-
-  @Override
-  public List<Long> newlyReady() {
-    return watches.newlyReady();
-  }
-
-  @Override
-  public List<byte[]> take(long watch) {
-    return take(watch, Long.MAX_VALUE);
-  }
-
-  @Override
-  public List<byte[]> take(long watch, long bytesMax) {
-    return watches.take(watch, bytesMax);
-  }
-
-  @Override
-  public long nextBytes(long watch) {
-    return watches.nextBytes(watch);
   }
 }

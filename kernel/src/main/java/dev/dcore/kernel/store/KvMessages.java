@@ -64,19 +64,12 @@ public final class KvMessages {
           .bytes(1, KvOp.Get::key)
           .build(in -> new KvOp.Get(in.bytes(1)));
 
-  private static final RecordCodec<KvOp.Scan> SCAN =
-      RecordCodec.<KvOp.Scan>of("scan")
-          .record(1, RANGE, KvOp.Scan::range)
-          .number(2, KvOp.Scan::limit)
-          .flag(3, KvOp.Scan::descending)
-          .build(in -> new KvOp.Scan(in.record(1, RANGE), in.integer(2), in.flag(3)));
-
   private static final MessageTable<KvOp> OPS =
       new MessageTable.Builder<KvOp>()
           .add(1, KvOp.Put.class, PUT)
           .add(2, KvOp.Delete.class, DELETE)
           .add(3, KvOp.Get.class, GET)
-          .add(4, KvOp.Scan.class, SCAN)
+          .plain(4, "scan", KvOp.Scan.class, RANGE)
           .build();
 
   private static final RecordCodec<KvOp> OP = typed("step", OPS);
@@ -151,34 +144,17 @@ public final class KvMessages {
           .number(2, KvQuery.Get::at)
           .build(in -> new KvQuery.Get(in.bytes(1), in.number(2)));
 
-  private static final RecordCodec<KvQuery.Scan> SCAN_AT =
-      RecordCodec.<KvQuery.Scan>of("scan at")
-          .record(1, RANGE, KvQuery.Scan::range)
-          .number(2, KvQuery.Scan::limit)
-          .flag(3, KvQuery.Scan::descending)
-          .number(4, KvQuery.Scan::at)
-          .build(
-              in -> new KvQuery.Scan(in.record(1, RANGE), in.integer(2), in.flag(3), in.number(4)));
-
-  private static final RecordCodec<KvQuery.Predecessor> PREDECESSOR =
-      RecordCodec.plain("predecessor", KvQuery.Predecessor.class, RANGE);
-
   public static final MessageTable.Typed<KvQuery> QUERIES =
       new MessageTable.Builder<KvQuery>()
           .add(1, KvQuery.Get.class, GET_AT)
-          .add(2, KvQuery.Scan.class, SCAN_AT)
+          .plain(2, "scan at", KvQuery.Scan.class, RANGE)
           .plain(3, "leases", KvQuery.Leases.class)
-          .add(4, KvQuery.Predecessor.class, PREDECESSOR)
+          .plain(4, "predecessor", KvQuery.Predecessor.class, RANGE)
           .typed();
-
-  private static final RecordCodec<KeepAlive> KEEP_ALIVE =
-      RecordCodec.<KeepAlive>of("keep alive")
-          .number(1, KeepAlive::lease)
-          .build(in -> new KeepAlive(in.number(1)));
 
   /// Queries that only the leader can answer.
   public static final MessageTable.Typed<KeepAlive> KEEP_ALIVES =
-      new MessageTable.Builder<KeepAlive>().add(1, KeepAlive.class, KEEP_ALIVE).typed();
+      new MessageTable.Builder<KeepAlive>().plain(1, "keep alive", KeepAlive.class).typed();
 
   private static final EnumCodes<KvFailure> FAILURES =
       EnumCodes.of(
@@ -244,9 +220,6 @@ public final class KvMessages {
           .list(3, STEP_ANSWER, KvAnswer.Decided::answers)
           .build(in -> new KvAnswer.Decided(in.number(1), in.flag(2), in.list(3, STEP_ANSWER)));
 
-  private static final RecordCodec<KvAnswer.Granted> GRANTED =
-      RecordCodec.plain("granted", KvAnswer.Granted.class);
-
   private static final RecordCodec<KvAnswer.Failed> FAILED =
       RecordCodec.<KvAnswer.Failed>of("failed")
           .number(1, KvAnswer.Failed::revision)
@@ -260,7 +233,7 @@ public final class KvMessages {
           .add(2, KvAnswer.Deleted.class, DELETED)
           .add(3, KvAnswer.Found.class, FOUND)
           .add(4, KvAnswer.Decided.class, DECIDED)
-          .add(5, KvAnswer.Granted.class, GRANTED)
+          .plain(5, "granted", KvAnswer.Granted.class)
           .plain(6, "revoked", KvAnswer.Revoked.class)
           .plain(7, "compacted", KvAnswer.Compacted.class)
           .plain(8, "leases", KvAnswer.Leases.class, RecordCodec.plain("lease", Lease.class))

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// which also updates the client's session and stores the command's result. Replicas that have
 /// applied the same entries hold identical bytes, even if some were restored from a snapshot.
 ///
-/// A leader also uses this class to validate a proposal ([#refusal]), and to learn whether sessions
-/// or history need trimming ([#trimDue], [#historyDue]). The *journal* is the history of the users'
-/// keys.
+/// A leader also uses this class to validate a proposal ([#codedRefusal]), and to learn whether
+/// sessions or history need trimming ([#trimDue], [#historyDue]). The *journal* is the history of
+/// the users' keys.
 ///
 /// The first byte of a key identifies its part of the state:
 ///
@@ -94,7 +94,7 @@ public final class ReplicatedState {
   /// @param retainedPositions the number of positions for which old versions are retained
   /// @param retainedBytes the total size of recent large commands above which old versions are
   ///   dropped early
-  /// @param requestBytesMax the maximum size of a command, checked by [#refusal]
+  /// @param requestBytesMax the maximum size of a command, checked by [#codedRefusal]
   public record Config(
       SessionLimits sessions, long retainedPositions, long retainedBytes, int requestBytesMax) {
     public static final Config DEFAULT =
@@ -148,10 +148,9 @@ public final class ReplicatedState {
     return version;
   }
 
-  /// Checks version compatibility. Returns an error message if the loaded state needs a newer state
-  /// machine version than this replica supports, and otherwise an empty string.
-  public String strange() {
-    return versionRefusal(version).sentence();
+  /// Returns why this replica cannot use the loaded state: it needs a newer state machine version.
+  public Refusal versionRefusal() {
+    return versionRefusal(version);
   }
 
   private Refusal versionRefusal(int allowed) {
@@ -397,16 +396,10 @@ public final class ReplicatedState {
     return found == null ? null : found.value();
   }
 
-  /// Validates a client's operation before it is proposed. Returns an error message, or an empty
-  /// string if the operation may be proposed.
+  /// Validates a client's operation before it is proposed.
   ///
   /// @param bytesInFlight the size of the entries that are proposed but not yet applied
   /// @param abilities the versions, features and capacity that all replicas support
-  public String refusal(Operation operation, long bytesInFlight, Abilities abilities) {
-    return codedRefusal(operation, bytesInFlight, abilities).sentence();
-  }
-
-  /// Like [#refusal(Operation, long, Abilities)], but also returns the error code.
   public Refusal codedRefusal(Operation operation, long bytesInFlight, Abilities abilities) {
     return switch (operation) {
       case Operation.Execute execute -> {
@@ -559,13 +552,6 @@ public final class ReplicatedState {
   public byte[] query(byte[] query) throws UnknownQuery {
     byte[] usage = quotas.answer(query);
     return usage == null ? machine.query(query, reader()) : usage;
-  }
-
-  /// Answers a query from a snapshot.
-  ///
-  /// @throws UnknownQuery if the query is not understood
-  public byte[] query(StateView snapshot, byte[] query) throws UnknownQuery {
-    return machine.query(query, new StateHistory(snapshot));
   }
 
   /// Returns a view of the state machine's keys, valid until the next entry.

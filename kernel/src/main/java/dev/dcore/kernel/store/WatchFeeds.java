@@ -138,7 +138,7 @@ final class WatchFeeds {
     Watcher watcher =
         new Watcher(id, KvLayout.data(join.watch().range()), from, join.previousValues(), kind);
     if (!watches.add(watcher, feed.owner, state)) {
-      return new FeedMessages.Refused(id, watches.refusal().sentence());
+      return new FeedMessages.Refused(id, watches.refusal());
     }
     feed.watchers.put(id, watcher);
     return new FeedMessages.Joined(id, position);

@@ -52,8 +52,8 @@ public final class WatchMessages {
           .build(in -> new KvUpdate.Changes(in.number(1), in.list(2, CHANGE)));
 
   /// The encoding of the updates for a watch with [WatchOptions]. If the watch asks for neither
-  /// previous values nor progress reports, the bytes are identical to those of [#NOTICES]. Clients
-  /// of earlier releases rely on that.
+  /// previous values nor progress reports, the bytes are identical to those of [#NOTICES]. A single
+  /// watch relies on that.
   public static final MessageTable.Typed<KvUpdate> UPDATES =
       new MessageTable.Builder<KvUpdate>()
           .add(1, KvUpdate.Changes.class, CHANGES)

@@ -1,15 +1,14 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Occupancy;
-import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Decodes and dispatches the key-value store's watch requests on behalf of [KvCompanion]. A watch
-/// id identifies either a single watcher (see [Watches]) or a *feed*, which multiplexes many
-/// watchers (see [WatchFeeds]). The methods correspond to those of [Companion].
-final class WatchRequests {
+/// Decodes and dispatches the key-value store's watch requests as the base of [KvCompanion]. A
+/// watch id identifies either a single watcher (see [Watches]) or a *feed*, which multiplexes many
+/// watchers (see [WatchFeeds]).
+class WatchRequests implements Companion {
   private final Watches watches;
   private final WatchFeeds feeds;
 
@@ -19,35 +18,36 @@ final class WatchRequests {
   }
 
   /// Passes the writes of a newly applied log entry to the watchers.
-  void applied(long position, List<Entry> written) {
+  void onWritten(long position, List<Entry> written) {
     watches.applied(position, written);
     feeds.onRevisionAdvanced();
   }
 
-  List<Occupancy> occupancy() {
+  @Override
+  public List<Occupancy> occupancy() {
     return watches.occupancy();
   }
 
-  /// Called after the state has been replaced, for example by a snapshot.
-  void restored(StateHistory state) {
+  @Override
+  public void restored(StateHistory state) {
     watches.restored(state);
     feeds.onRevisionAdvanced();
   }
 
-  /// Starts a watch or a feed from an encoded request. Returns `Refusal.NONE` on success.
-  Refusal watch(long watch, byte[] encoded, StateHistory state) throws UnknownQuery {
+  /// Starts a watch or a feed from an encoded request.
+  @Override
+  public String watch(long watch, byte[] encoded, StateHistory state) throws UnknownQuery {
     if (FeedMessages.request(encoded) instanceof FeedMessages.Open) {
       feeds.open(watch);
-      return Refusal.NONE;
+      return "";
     }
     KvWatch request = WatchMessages.WATCHES.decodeOrThrow(encoded, "a watch", UnknownQuery::new);
-    return watches.watch(watch, request.range(), request.from(), state)
-        ? Refusal.NONE
-        : watches.refusal();
+    return watches.watch(watch, request.range(), request.from(), state) ? "" : watches.refusal();
   }
 
   /// Applies a request that modifies an existing feed. Returns false for any other request.
-  boolean amend(byte[] encoded, StateHistory state) throws UnknownQuery {
+  @Override
+  public boolean amend(byte[] encoded, StateHistory state) throws UnknownQuery {
     FeedMessages.Request request = FeedMessages.request(encoded);
     if (request instanceof FeedMessages.Adjust adjust) {
       feeds.adjust(adjust, _ -> Watcher.Kind.NATIVE, state);
@@ -60,36 +60,44 @@ final class WatchRequests {
     return false;
   }
 
-  void endWatch(long watch) {
+  @Override
+  public void endWatch(long watch) {
     feeds.close(watch);
     watches.cancel(watch);
   }
 
-  /// Returns the ids of the watches that have pending events.
-  List<Long> ready() {
+  @Override
+  public List<Long> ready() {
     List<Long> ready = new ArrayList<>(watches.ready());
     ready.addAll(feeds.ready());
     return ready;
   }
 
-  boolean isReady(long watch) {
+  @Override
+  public boolean isReady(long watch) {
     return watches.isReady(watch) || feeds.isReady(watch);
   }
 
-  /// Returns the ids of the watches that have become ready since the last call.
-  List<Long> newlyReady() {
+  @Override
+  public List<Long> newlyReady() {
     List<Long> candidates = watches.takeNewlyReady();
     return candidates.isEmpty() ? candidates : candidates.stream().filter(this::isReady).toList();
   }
 
-  /// Removes and returns some or all of a watch's pending events, in encoded form.
-  List<byte[]> take(long watch, long bytesMax) {
+  @Override
+  public List<byte[]> take(long watch) {
+    return take(watch, Long.MAX_VALUE);
+  }
+
+  @Override
+  public List<byte[]> take(long watch, long bytesMax) {
     return feeds.has(watch)
         ? feeds.take(watch, bytesMax)
         : watches.takeBatch(watch, HistoryPages.CHANGES_MAX, bytesMax).encodedNotices();
   }
 
-  long nextBytes(long watch) {
+  @Override
+  public long nextBytes(long watch) {
     return feeds.has(watch) ? feeds.nextBytes(watch) : watches.nextBytes(watch);
   }
 }

@@ -61,7 +61,7 @@ public final class Watcher {
   /// @param resync the revision of a [KvUpdate.Resync] to deliver before the changes, or 0 if there
   ///   is none
   record Batch(long resync, List<SharedChanges> revisions) {
-    /// Returns the batch as the notices that the public `take` methods return. A replica uses
+    /// Returns the batch as the notices that [Watcher#take(int)] returns. A replica uses
     /// [#encodedNotices] instead.
     List<WatchNotice> notices() {
       List<WatchNotice> notices = new ArrayList<>();

@@ -3,8 +3,6 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Occupancy;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.WatchedRanges.WatcherGroup;
@@ -153,15 +151,10 @@ public final class Watches {
     return ready.stream().map(each -> each.id).toList();
   }
 
-  /// Removes and returns a watcher's pending changes.
+  /// Removes and returns a watcher's pending changes. Even for a watcher that is behind, there are
+  /// none if the next page of the history has no changes in its range.
   ///
   /// @param eventsMax the maximum number of events, though one complete revision is always taken
-  /// @return the notices to deliver. Even for a watcher that is behind, the list is empty if the
-  ///   next page of the history has no changes in its range
-  public List<WatchNotice> take(long id, int eventsMax) {
-    return takeBatch(id, eventsMax, Long.MAX_VALUE).notices();
-  }
-
   Watcher.Batch takeBatch(long id, int eventsMax, long bytesMax) {
     Watcher.Batch batch = take(watcher(id), eventsMax, bytesMax, pages(bytesMax));
     dropLargestBacklogs();
@@ -202,19 +195,14 @@ public final class Watches {
   }
 
   /// Returns why [#add] has just refused a watcher.
-  Refusal refusal() {
-    if (owners.size() < limits.watchersMax()) {
-      return new Refusal(
-          ErrorCode.LIMIT_EXCEEDED,
-          "the watched keys on this node would exceed "
-              + (RANGE_BYTES_MAX >> 20)
-              + " MiB; watch shorter keys, or end some watchers");
-    }
-    return new Refusal(
-        ErrorCode.LIMIT_EXCEEDED,
-        "this node has "
+  String refusal() {
+    return owners.size() < limits.watchersMax()
+        ? "the watched keys on this node would exceed "
+            + (RANGE_BYTES_MAX >> 20)
+            + " MiB; watch shorter keys, or end some watchers"
+        : "this node has "
             + limits.watchersMax()
-            + " watchers, which is its limit; close one of them");
+            + " watchers, which is its limit; close one of them";
   }
 
   /// Registers a watcher. Returns false, and does nothing, if that would exceed a limit.

@@ -93,18 +93,7 @@ public final class TopicMessages {
                   .build(in -> new TopicAnswer.Published(in.number(1))))
           .plain(2, "place", TopicAnswer.Place.class)
           .plain(3, "changed", TopicAnswer.Changed.class)
-          .add(
-              4,
-              TopicAnswer.Messages.class,
-              RecordCodec.<TopicAnswer.Messages>of("messages")
-                  .number(1, TopicAnswer.Messages::born)
-                  .number(2, TopicAnswer.Messages::first)
-                  .number(3, TopicAnswer.Messages::next)
-                  .list(4, BATCH, TopicAnswer.Messages::batches)
-                  .build(
-                      in ->
-                          new TopicAnswer.Messages(
-                              in.number(1), in.number(2), in.number(3), in.list(4, BATCH))))
+          .plain(4, "messages", TopicAnswer.Messages.class, BATCH)
           .plain(5, "found", TopicAnswer.Found.class)
           .plain(6, "topics", TopicAnswer.Topics.class, LISTED)
           .typed();

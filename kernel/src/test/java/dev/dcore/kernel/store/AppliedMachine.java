@@ -81,8 +81,9 @@ public final class AppliedMachine<C, Q, A> {
   }
 
   public String refusal(C command, long heldBytesMax) {
-    return state.refusal(
-        operation(command), 0, new Abilities(2, heldBytesMax, List.of(name + "/1")));
+    return state
+        .codedRefusal(operation(command), 0, new Abilities(2, heldBytesMax, List.of(name + "/1")))
+        .sentence();
   }
 
   public ReplicatedState state() {

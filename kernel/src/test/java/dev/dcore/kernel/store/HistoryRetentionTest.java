@@ -131,7 +131,7 @@ class HistoryRetentionTest {
   void clientsCannotSetTheLimits() throws Exception {
     begin(HistoryLimits.DEFAULT);
     Operation set = Operation.Execute.once(KvRetention.INITIAL.encode());
-    assertFalse(state.refusal(set, 0, abilities()).isEmpty());
+    assertFalse(state.codedRefusal(set, 0, abilities()).sentence().isEmpty());
   }
 
   @Test
@@ -184,7 +184,7 @@ class HistoryRetentionTest {
 
   private void submit(KvMutation mutation) throws Exception {
     Operation operation = Operation.Execute.once(KvMessages.MUTATIONS.encode(mutation));
-    assertEquals("", state.refusal(operation, 0, abilities()));
+    assertEquals("", state.codedRefusal(operation, 0, abilities()).sentence());
     apply(operation);
     int _ = lead(0);
   }

@@ -69,7 +69,11 @@ class KvMemoryTest {
 
     List<Long> revisions = new ArrayList<>();
     while (!watches.ready().isEmpty()) {
-      assertAllocates(6, () -> revisions.add(watches.take(1, 1).getFirst().revision()));
+      assertAllocates(
+          6,
+          () ->
+              revisions.add(
+                  watches.takeBatch(1, 1, Long.MAX_VALUE).notices().getFirst().revision()));
     }
     assertEquals(LongStream.rangeClosed(2, position).boxed().toList(), revisions);
   }

@@ -46,7 +46,9 @@ final class KvSwapTest {
   @Test
   void aRetryStaysRefusedAtANewLeaderThatHasRoom() throws UnknownCommand {
     Operation swap = matchingSwap();
-    var refused = new ClientReply.Rejected(ErrorCode.STORE_FULL, state.refusal(swap, 0, FULL));
+    var refused =
+        new ClientReply.Rejected(
+            ErrorCode.STORE_FULL, state.codedRefusal(swap, 0, FULL).sentence());
 
     assertEquals(refused, state.reply(apply(substitute(swap))));
     state.reload();

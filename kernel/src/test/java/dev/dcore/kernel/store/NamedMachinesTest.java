@@ -100,7 +100,7 @@ class NamedMachinesTest {
     ReplicatedState state = state(Map.of("m", new Released(1)));
     for (byte[] strange : new byte[][] {{}, {0}, {0, 0}, {0, -1, 'm'}, {0, 2, 'm'}, {0, 1, 'n'}}) {
       Operation command = Operation.Execute.once(strange);
-      assertTrue(!state.refusal(command, 0, StateHistory.UNLIMITED).isEmpty());
+      assertTrue(!state.codedRefusal(command, 0, StateHistory.UNLIMITED).sentence().isEmpty());
       assertThrows(UnknownQuery.class, () -> state.query(strange));
     }
     byte[] question = "text".getBytes(UTF_8);

@@ -246,7 +246,8 @@ class ReplicatedStateTest {
     Operation tooLong = Operation.Execute.once(new byte[65]);
     assertTrue(
         new ReplicatedState(new StateStore(new MemoryBytes()), new Echo(), CONFIG)
-            .refusal(tooLong, 0, StateHistory.UNLIMITED)
+            .codedRefusal(tooLong, 0, StateHistory.UNLIMITED)
+            .sentence()
             .contains("65 bytes; the limit is 64"));
     assertEquals(
         ErrorCode.INVALID_ARGUMENT,
@@ -254,7 +255,7 @@ class ReplicatedStateTest {
   }
 
   private String refusal(Operation operation) {
-    return state.refusal(operation, 0, StateHistory.UNLIMITED);
+    return state.codedRefusal(operation, 0, StateHistory.UNLIMITED).sentence();
   }
 
   private SessionId open(long nonce) throws UnknownCommand {

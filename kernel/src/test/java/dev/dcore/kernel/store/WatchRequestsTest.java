@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
-import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
@@ -316,14 +315,14 @@ class WatchRequestsTest {
   private void apply(Operation operation, boolean watched) throws Exception {
     Applied applied = state.apply(state.position() + 1, new ReplicatedEntry(0, operation).encode());
     if (watched) {
-      watches.applied(
+      watches.onWritten(
           state.position(), applied instanceof Applied.Executed done ? done.written() : List.of());
     }
   }
 
   private void watch(long id, KeyRange range, long from) throws Exception {
     byte[] question = WatchMessages.WATCHES.encode(new KvWatch(range, from));
-    assertEquals(Refusal.NONE, watches.watch(id, question, state.reader()));
+    assertEquals("", watches.watch(id, question, state.reader()));
   }
 
   private List<Long> drain(long id) throws Exception {
@@ -345,7 +344,7 @@ class WatchRequestsTest {
 
   private void open() throws Exception {
     byte[] question = FeedMessages.REQUESTS.encode(new FeedMessages.Open());
-    assertEquals(Refusal.NONE, watches.watch(FEED, question, state.reader()));
+    assertEquals("", watches.watch(FEED, question, state.reader()));
   }
 
   private static Join join(long id, KeyRange range, long from, boolean previous) {

@@ -82,12 +82,14 @@ class WatchesTest {
     for (long position = 1; position <= 100; position++) {
       apply(position, new KvOp.Put(new byte[] {1}, new byte[40]), true);
       if (position % 3 == 0) {
-        List<WatchNotice> notices = watches.take(reading, 100);
+        List<WatchNotice> notices = watches.takeBatch(reading, 100, Long.MAX_VALUE).notices();
         assertEquals(3, notices.size());
         assertTrue(notices.stream().allMatch(WatchNotice.Events.class::isInstance));
       }
     }
-    assertInstanceOf(WatchNotice.Resync.class, watches.take(stopped, 100).getFirst());
+    assertInstanceOf(
+        WatchNotice.Resync.class,
+        watches.takeBatch(stopped, 100, Long.MAX_VALUE).notices().getFirst());
   }
 
   private void apply(long position, KvMutation mutation, boolean watched) throws Exception {
@@ -107,7 +109,7 @@ class WatchesTest {
       if (draw.chance(0.6)) {
         continue;
       }
-      List<WatchNotice> taken = watches.take(id, 1 + draw.below(10));
+      List<WatchNotice> taken = watches.takeBatch(id, 1 + draw.below(10), Long.MAX_VALUE).notices();
       Heard before = heard.get(id);
       long through = before.through();
       for (WatchNotice notice : taken) {
@@ -164,10 +166,13 @@ class WatchesTest {
       apply(position, new KvOp.Put(KvModel.bytes("k"), KvModel.bytes("v" + position)), true);
     }
     assertTrue(watches.watch(1, KeyRange.ALL, 5, state.reader()));
-    assertEquals(List.of(new WatchNotice.Resync(60)), watches.take(1, 100));
+    assertEquals(
+        List.of(new WatchNotice.Resync(60)), watches.takeBatch(1, 100, Long.MAX_VALUE).notices());
     apply(61, KvOp.Delete.of(KvModel.bytes("k")), true);
     WatchNotice.Events heard =
-        assertInstanceOf(WatchNotice.Events.class, watches.take(1, 100).getFirst());
+        assertInstanceOf(
+            WatchNotice.Events.class,
+            watches.takeBatch(1, 100, Long.MAX_VALUE).notices().getFirst());
     assertTrue(heard.events().getFirst().deleted());
     assertEquals(List.of(), watches.ready());
   }
@@ -189,7 +194,7 @@ class WatchesTest {
     assertTrue(watches.watch(1, wide, 0, state.reader()));
 
     assertFalse(watches.watch(2, wide, 0, state.reader()));
-    assertTrue(watches.refusal().sentence().contains("watch shorter keys"));
+    assertTrue(watches.refusal().contains("watch shorter keys"));
     watches.cancel(1);
     assertTrue(watches.watch(2, wide, 0, state.reader()));
   }

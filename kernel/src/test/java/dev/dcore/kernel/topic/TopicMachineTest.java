@@ -178,10 +178,9 @@ class TopicMachineTest {
         NamedMachines.request(TopicMachine.NAME, TopicMessages.COMMANDS.encode(command));
     return topics
         .state()
-        .refusal(
-            Operation.Execute.once(request),
-            0,
-            new Abilities(2, Long.MAX_VALUE, List.of(features)));
+        .codedRefusal(
+            Operation.Execute.once(request), 0, new Abilities(2, Long.MAX_VALUE, List.of(features)))
+        .sentence();
   }
 
   private void upgrade() throws UnknownCommand {

@@ -3,19 +3,16 @@ package dev.dcore.sim.consensus;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.kernel.persistence.state.MemoryBytes;
-import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
-import dev.dcore.kernel.store.ReplicatedState;
+import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -37,12 +34,7 @@ public final class ZoneLossRun implements LongFunction<List<String>> {
   private static final int IN_ZONE_A = 3;
   private static final int NODES = 5;
 
-  /// Runs queries against the state of any replica.
-  private static final ReplicatedState READER =
-      new ReplicatedState(
-          new StateStore(new MemoryBytes()),
-          new KvMachine(StoreLimits.DEFAULT),
-          GroupConfig.of(List.of(SimulatedGroup.id(1))).state());
+  private static final KvMachine READER = new KvMachine(StoreLimits.DEFAULT);
 
   /// Public so that the mutant loader can call it.
   public ZoneLossRun() {}
@@ -116,7 +108,7 @@ public final class ZoneLossRun implements LongFunction<List<String>> {
     try (StateView state =
         ((GroupAnswer.Snapshot) group.request(replica, new GroupRequest.TakeAll(false))).view()) {
       byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(bytes(key), 0));
-      KvAnswer found = KvMessages.ANSWERS.decode(READER.query(state, query));
+      KvAnswer found = KvMessages.ANSWERS.decode(READER.query(query, new StateHistory(state)));
       return !((KvAnswer.Found) found).items().isEmpty();
     } catch (UnknownQuery | MalformedFrame e) {
       throw new AssertionError(e);
