@@ -324,6 +324,7 @@ public final class BallotSlots {
   }
 
   private void enqueue(long nowNanos, Contents contents) {
+    Invariant.check(loaded, "the ballot must be loaded before it is changed");
     if (inFlight == null) {
       store(nowNanos, contents);
     } else {
@@ -332,6 +333,7 @@ public final class BallotSlots {
   }
 
   private void store(long nowNanos, Contents contents) {
+    Invariant.check(inFlight == null, "only one ballot write may be in flight");
     inFlight = contents;
     files.step(nowNanos, new SlotPairInput.Store(contents.encode()));
   }

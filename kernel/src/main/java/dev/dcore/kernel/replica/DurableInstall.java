@@ -122,6 +122,8 @@ final class DurableInstall {
         }
       }
       case TRUNCATING_SUFFIX -> {
+        Invariant.check(
+            disk.compactableIndex() >= index, "every checkpoint must hold the snapshot first");
         if (log.lastIndex(stream) < index) {
           stage = Stage.TRUNCATING_PREFIX;
         } else if (log.acceptsTruncation(stream)) {

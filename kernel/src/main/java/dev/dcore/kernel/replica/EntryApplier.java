@@ -64,6 +64,7 @@ final class EntryApplier {
   void onRecovered(Boundary boundary, List<Entry> entries, long group) {
     recoveredIndex = entries.isEmpty() ? boundary.index() : entries.getLast().index();
     hintedIndex = hint.indexIn(entries, group);
+    Invariant.check(hintedIndex <= recoveredIndex, "the hinted entry must be in the log");
   }
 
   /// Forgets the indexes of the old Raft group. Called when the replica joins the new group that a

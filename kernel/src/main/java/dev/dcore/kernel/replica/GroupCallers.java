@@ -1,6 +1,7 @@
 package dev.dcore.kernel.replica;
 
 import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.RaftEffect;
@@ -485,6 +486,8 @@ final class GroupCallers {
     switch (answer) {
       case RaftEffect.Accepted(Object _, long index, long term) -> {
         Deque<Writer> queue = caller.answer() instanceof Renewal ? renewals : writers;
+        Invariant.check(
+            queue.isEmpty() || queue.getLast().index() <= index, "writers must wait in log order");
         queue.add(new Writer(caller.answer(), index, term));
         if (stopped != null) {
           stop(stopped);
@@ -532,6 +535,8 @@ final class GroupCallers {
   ///
   /// @param leadsInTerm whether this node is the leader of the entry's term
   void onApplied(long nowNanos, Entry entry, Applied applied, boolean leadsInTerm) {
+    Invariant.check(
+        entry.index() == state.position(), "a writer is answered right after its entry is applied");
     companion.applied(nowNanos, applied);
     appliedNanos = nowNanos;
     tickNanos = nowNanos + TICK_NANOS_MIN;
@@ -549,6 +554,7 @@ final class GroupCallers {
 
   /// Executes the reads whose read index is at most this applied index.
   void serveReads(long index) {
+    Invariant.check(index <= state.position(), "a read must wait until its index is applied");
     while (!readers.isEmpty() && readers.peek().index() <= index) {
       Caller caller = readers.remove().caller();
       caller.answer().accept(caller.read().get());

@@ -540,6 +540,7 @@ final class GroupDisk {
   /// @return false if the log is busy. [Listener#onCompactable] is then called again after the
   ///   log's next sync.
   boolean compactBefore(long nowNanos, long index) {
+    Invariant.check(index <= compactableIndex, "every checkpoint must hold the compacted entries");
     int stream = GroupLog.STREAM;
     compactionPending = !log.acceptsTruncation(stream);
     if (compactionPending) {
@@ -656,6 +657,7 @@ final class GroupDisk {
   }
 
   private void onLogOpened(long nowNanos, Recovered found) {
+    Invariant.check(loader == null, "the log is already being read");
     for (Recovered.Truncated tail : found.truncated()) {
       note(
           tail.file()

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Ballot;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Raft;
@@ -47,6 +48,7 @@ final class GroupIdentity {
   }
 
   void saveBallot(long nowNanos, Ballot next) {
+    Invariant.check(next.term() >= ballot.term(), "the term must not decrease");
     ballot = next;
     ballots.save(nowNanos, next, origin);
   }

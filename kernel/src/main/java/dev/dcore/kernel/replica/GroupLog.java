@@ -213,7 +213,10 @@ final class GroupLog {
 
   private void advanceDurable(long through) {
     while (!unsyncedWrites.isEmpty() && unsyncedWrites.getFirst().sequence() <= through) {
-      durableWrite = unsyncedWrites.removeFirst().number();
+      long number = unsyncedWrites.removeFirst().number();
+      Invariant.check(
+          durableWrite <= number && number <= lastWrite, "writes must become durable in order");
+      durableWrite = number;
     }
     releaseLog();
   }

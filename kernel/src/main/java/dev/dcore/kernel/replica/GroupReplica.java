@@ -446,10 +446,12 @@ public final class GroupReplica {
           installer.whenReadyForChunk(() -> log.send(to, request));
       case RaftEffect.Send(NodeId to, RaftMessage message) -> log.send(to, message);
       case RaftEffect.SaveBallot(Ballot ballot) -> {
+        Invariant.check(phase.hasOpened(), "a replica must not vote before it has opened");
         log.onBallotRequested();
         identity.saveBallot(nowNanos, ballot);
       }
       case RaftEffect.Append(Entry entry) -> {
+        Invariant.check(phase.hasOpened(), "a replica must not append before it has opened");
         disk.terms().put(entry.index(), entry.term());
         log.append(nowNanos, entry);
       }
@@ -525,6 +527,8 @@ public final class GroupReplica {
   }
 
   private void applyBatch(long nowNanos) {
+    Invariant.check(
+        phase instanceof ReplicaPhase.Running, "only a running replica applies entries");
     Invariant.check(!installer.isLoading(), "cannot apply entries while a snapshot is loading");
     ReplicaFailure failure = applier.applyBatch(nowNanos, identity.group());
     if (failure != null) {
@@ -641,6 +645,7 @@ public final class GroupReplica {
   }
 
   private void start(long nowNanos, Boundary boundary, List<Entry> entries) {
+    Invariant.check(!phase.hasOpened(), "a replica must open only once");
     phase = phase.opened();
     succession.onOpened(nowNanos);
     if (succession.isReceiving()) {
@@ -663,6 +668,9 @@ public final class GroupReplica {
   private void startFromLog(long nowNanos, Boundary boundary, List<Entry> entries) {
     Ballot ballot = identity.loadBallot();
     long applied = state.position();
+    Invariant.check(
+        boundary.index() <= applied && applied <= boundary.index() + entries.size(),
+        "the log must continue the state");
     applier.onRecovered(boundary, entries, identity.group());
     outputs.trace(new GroupTrace.Opened(applied, boundary.index(), entries.size(), ballot.term()));
     log.onRecovered(entries, applied);
@@ -688,6 +696,7 @@ public final class GroupReplica {
 
   /// Replaces Raft with an instance for the group that the saved ballot names.
   private void restartRaft(long nowNanos, Boundary boundary) {
+    Invariant.check(phase.hasOpened(), "only an open replica changes its group");
     identity.setOrigin(
         Invariant.present(disk.ballots().origin(), "the ballot must name the new group"));
     log.stop();

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Ballot;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Entry;
@@ -267,6 +268,7 @@ final class Recovery {
     StandaloneStoreFormat1.convert(state.backend());
     state.reload();
     state.beginOwnStore(self);
+    Invariant.check(state.own(), "the converted state must be a standalone store");
     onStateReplaced.run();
     return new Next.Install(state.boundary(configuredVoters));
   }

@@ -264,6 +264,8 @@ public final class ReopeningReplica {
 
   private void reopen() {
     GroupReplica stopped = replica();
+    Invariant.check(
+        stopped.failure() != null && disk.isIdle(), "two replicas must not use the disk together");
     positionMin = Math.max(positionMin, stopped.position());
     stage = Stage.WATCHING;
     abandoned = false;

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.Raft;
 import dev.dcore.kernel.consensus.RaftEffect;
@@ -263,6 +264,7 @@ final class RequestServer {
   /// Runs a query. If this turn's results have reached [#TURN_RESULT_BYTES_MAX], it replies "not
   /// leader" instead, because clients retry after that reply.
   private GroupAnswer query(byte[] question) {
+    Invariant.check(isStateReadable(), "a query must not read a state that is being loaded");
     if (turnResultBytes >= TURN_RESULT_BYTES_MAX) {
       return notLeader("too many large reads are in progress", driver.raft().leader());
     }

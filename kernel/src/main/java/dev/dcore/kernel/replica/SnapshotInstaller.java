@@ -1,5 +1,6 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Boundary;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,7 @@ final class SnapshotInstaller {
   /// @param origin null unless the group was restored from a backup. In that case, this is the
   ///   group's identity, which is saved together with its first term and vote.
   void persist(Boundary boundary, @Nullable GroupOrigin origin) {
+    Invariant.check(loading == null, "a partly loaded state must not be checkpointed");
     persisting = new DurableInstall(boundary, origin, disk, state);
   }
 

@@ -173,6 +173,7 @@ final class Succession {
 
   /// Begins an era with the whole log applied. Call it only if [#logEnd] returns a value.
   Refusal beginEra(long nowNanos, long wallMillis, List<NodeId> voters) {
+    Invariant.check(logEnd() != null, "only a settled replica can begin an era");
     Raft raft = driver.raft();
     if (!disk.checkpointsIdle()) {
       return new Refusal(ErrorCode.UNAVAILABLE, "a checkpoint is being written: try again");
@@ -321,6 +322,7 @@ final class Succession {
   /// Restores the stage after a restart. Called after the replica has read its disk and before Raft
   /// starts.
   void onOpened(long nowNanos) {
+    Invariant.check(stage == Stage.CURRENT, "a succession must not begin before the replica opens");
     StoreEra laterEra = disk.ballots().successor();
     successor = laterEra;
     if (laterEra != null) {
@@ -391,6 +393,7 @@ final class Succession {
   /// @param current the era to join, as reported by a replica that has the restored state.
   ///   [#awaits] must be true for it
   void follow(long nowNanos, StoreEra current) {
+    Invariant.check(awaits(current), "a replica follows only the era that it awaits");
     if (installer.isIdle()) {
       successor = current;
       stage = Stage.SAVING;
