@@ -214,7 +214,6 @@ public final class AccessMachine implements StateMachine {
   /// Validates a command. Free space is not checked, so rights can be revoked in a full store.
   @Override
   public Refusal codedRefusal(byte[] command, StateReader state) {
-
     if (command.length > ACCOUNTS_BYTES_MAX) {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,

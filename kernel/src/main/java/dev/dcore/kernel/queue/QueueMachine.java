@@ -263,7 +263,6 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   private static Refusal refusalOf(QueueCancellation decoded, StateReader state) {
-
     Refusal nameRefusal = invalid(NamedRules.name("a queue's name", decoded.queue()));
     return nameRefusal.isEmpty() && decoded instanceof QueueCancellation.GiveBack giveBack
         ? invalid(NamedRules.time("a delay", 0, giveBack.delayNanos()))
@@ -318,7 +317,6 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   private static Refusal refusal(QueueCommand.Fail fail, StateReader state) {
-
     int bytes = Bytes.utf8(fail.failure()).length;
     if (bytes > FAILURE_BYTES_MAX) {
       return new Refusal(

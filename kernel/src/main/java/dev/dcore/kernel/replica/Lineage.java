@@ -16,9 +16,9 @@ import java.util.SortedMap;
 /// Each restore starts a Raft group with a new group number ([GroupOrigin]). The lineage is the
 /// number of the store's original group.
 ///
-/// Invariant: applying a log entry never writes the lineage. No command version includes that
-/// write, so the states of replicas would diverge. Instead, the lineage is added to each backup as
-/// a system record (a reserved key). A restored state, and every later backup of it, inherits the
+/// Invariant: applying a log entry never writes the lineage. A replica whose code lacks that write
+/// would diverge from one whose code has it. Instead, the lineage is added to each backup as a
+/// system record (a reserved key). A restored state, and every later backup of it, inherits the
 /// record.
 final class Lineage {
   static final long UNKNOWN = 0;

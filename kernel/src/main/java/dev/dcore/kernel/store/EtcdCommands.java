@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// The limits here affect the results of commands, so they must never change: all releases must
 /// replay a log identically.
 final class EtcdCommands {
-
   /// Maximum size of a response. With its envelope, it fits in a [ClientMessage] of every release.
   static final int RESPONSE_BYTES_MAX = 1_792 << 10;
 

@@ -17,7 +17,6 @@ import java.util.List;
 /// in the system record that marks the store as standalone. That record's value is the offset plus
 /// 1.
 final class IdOffset {
-
   /// The upper bound of the offset. A restore from a backup moves the log position beyond this
   /// value, so ids keep increasing across a restore.
   private static final long OFFSET_MAX = 1L << 30;

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lease the lease's id, or 0 in [#INHERITED]
 record LeaseCheckpoint(LeaseKind kind, long lease) {
-
   /// One checkpoint for all leases that were granted before [StoreVersion#LEASE_CHECKPOINT] and
   /// have none of their own. The entry that raises the version cannot serve as that, because the
   /// leader renews leases without checkpoints until that entry commits.

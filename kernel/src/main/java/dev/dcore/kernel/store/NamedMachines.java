@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @Internal
 public final class NamedMachines implements StateMachine {
-
   /// The name of the state machine that stores access rights. The steps of a [StoreTransaction]
   /// must not address this state machine or the [QuotaMachine]. Clients supply those steps, and
   /// could otherwise change their own rights and quotas.

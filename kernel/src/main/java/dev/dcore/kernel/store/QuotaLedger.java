@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// Only an index of the areas is kept in memory, and it is rebuilt from the [QuotaMachine]'s
 /// records. A store without quotas does no extra reads or writes.
 final class QuotaLedger {
-
   private static final byte[] USAGE = NamedMachines.request(QuotaMachine.NAME, LeaseUsage.query());
   private static final KeySpace QUOTAS = NamedMachines.Request.keys(QuotaMachine.NAME);
   private static final byte[] QUOTA_COMMAND_PREFIX =

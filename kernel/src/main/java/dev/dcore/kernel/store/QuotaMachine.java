@@ -217,7 +217,6 @@ public final class QuotaMachine implements StateMachine {
   /// a quota on the team that has filled the store.
   @Override
   public Refusal codedRefusal(byte[] bytes, StateReader state) {
-
     try {
       return new Refusal(ErrorCode.INVALID_ARGUMENT, validationError(COMMANDS.decode(bytes)));
     } catch (MalformedFrame e) {

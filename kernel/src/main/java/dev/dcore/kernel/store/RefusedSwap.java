@@ -11,7 +11,6 @@ import java.util.List;
 /// @param comparison the swap's [comparison][KvSwap#comparison]
 /// @param reason the error message for a swap that matches
 record RefusedSwap(KvMutation.Txn comparison, String reason) {
-
   /// No other command of the key-value store may have this type.
   private static final int TYPE = 125;
 
