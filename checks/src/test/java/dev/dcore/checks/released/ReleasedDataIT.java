@@ -327,7 +327,7 @@ class ReleasedDataIT {
   @Test
   void anAgentsOwnStoreOfTheFirstReleaseIsRebuiltFromItsLog() throws Exception {
     try (Recording recording = new Recording(directory).unpack("0.1/own")) {
-      Files.delete(recording.directory().resolve("n1/checkpoint/0000000002.manifest"));
+      Files.delete(recording.directory().resolve(".dcore/n1/checkpoint/0000000002.manifest"));
       assertKeys("0.1/own", keys(recording.start()), Set.of());
     }
   }
