@@ -3,6 +3,7 @@ package dev.dcore.kernel.consensus;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -186,6 +187,7 @@ final class Election {
   }
 
   private void preCampaign() {
+    Invariant.check(!replica.leads(), "a leader does not campaign");
     if (replica.role() == Role.FOLLOWER) {
       // A rival may have won this term and changed the voters, so it must not be contested again.
       overdueTerm = -1;
@@ -204,6 +206,7 @@ final class Election {
 
   /// Starts a new term and requests votes.
   private void campaign(boolean transfer) {
+    Invariant.check(lossRecovery.isRecovered(), "a node that may lack entries must not campaign");
     replica.resetElectionTimer();
     votesGranted.clear();
     replica.setTermAndVote(replica.term() + 1, replica.self);
@@ -222,6 +225,7 @@ final class Election {
   }
 
   private void requestVotes(boolean transfer) {
+    Invariant.check(replica.role() == Role.CANDIDATE, "only a candidate requests votes");
     broadcast(
         new RaftMessage.RequestVote(
             replica.term(), replica.log.lastIndex(), replica.log.lastTerm(), transfer));
@@ -370,6 +374,8 @@ final class Election {
       replica.become(Role.LEADER, replica.self);
       replica.emit(new RaftEffect.CancelTimer(RaftTimer.ELECTION));
       onElected.run();
+      Invariant.check(
+          replica.log.lastTerm() == replica.term(), "a leader's term must begin with an entry");
     }
   }
 

@@ -51,6 +51,11 @@ final class Follower {
     this.lossRecovery = lossRecovery;
   }
 
+  void checkInvariants() {
+    Invariant.check(!staged || receiving != null, "staged chunks must belong to a snapshot");
+    Invariant.check(!installing || staged, "only a staged snapshot can be installed");
+  }
+
   /// Recognizes the sender as leader and resets the election timer, unless its term is stale.
   ///
   /// @return false if the term is stale
@@ -64,6 +69,14 @@ final class Follower {
     replica.onLeaderContact();
     lossRecovery.onLeader(from);
     return true;
+  }
+
+  /// Only the leader of the current term may change a follower's log or commit index.
+  private void checkFollows(NodeId leader, long term) {
+    Invariant.check(replica.role() == Role.FOLLOWER, "only a follower accepts entries");
+    Invariant.check(
+        replica.term() == term && replica.leader().equals(leader),
+        "a follower must have adopted its leader's term");
   }
 
   void onHeartbeat(NodeId from, RaftMessage.Heartbeat message) {
@@ -80,6 +93,7 @@ final class Follower {
     // The leader computed that index from this node's earlier acknowledgements, which may cover the
     // lost entries.
     if (current && !installing && lossRecovery.isRecovered()) {
+      checkFollows(from, message.term());
       replica.commitTo(Math.min(message.commit(), replica.log.lastIndex()));
     }
   }
@@ -92,6 +106,7 @@ final class Follower {
     if (installing || replica.ballot().lost() || isFull()) {
       return;
     }
+    checkFollows(from, message.term());
     long previous = message.previousIndex();
     if (!matches(previous, message.previousTerm())) {
       reject(from, message);
@@ -99,6 +114,8 @@ final class Follower {
     }
     message.entries().forEach(this::appendIfNew);
     long match = previous + message.entries().size();
+    Invariant.check(
+        match <= replica.log.lastIndex(), "cannot acknowledge entries that the log lacks");
     if (receiving != null && matches(receiving.index(), receiving.term())) {
       abandonSnapshot();
     }
@@ -149,6 +166,7 @@ final class Follower {
         || replica.now() < pausedUntilNanos) {
       return;
     }
+    checkFollows(from, message.term());
     if (matches(index, message.indexTerm())) {
       abandonSnapshot();
       replica.commitTo(index);
@@ -176,6 +194,7 @@ final class Follower {
         || !Arrays.equals(chunk.after(), lastKey)) {
       return;
     }
+    checkFollows(from, chunk.term());
     if (matches(boundary.index(), boundary.term())) {
       // The log has caught up in the meantime. Installing the snapshot now would discard later
       // entries that this node has already acknowledged.

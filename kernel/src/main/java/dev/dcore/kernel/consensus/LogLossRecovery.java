@@ -1,6 +1,7 @@
 package dev.dcore.kernel.consensus;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -220,6 +221,7 @@ final class LogLossRecovery {
   }
 
   private void query(NodeId voter) {
+    Invariant.check(!recovered, "only a recovering node asks where logs end");
     replica.send(
         voter,
         new RaftMessage.AskTail(

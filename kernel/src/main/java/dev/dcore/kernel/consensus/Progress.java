@@ -1,6 +1,7 @@
 package dev.dcore.kernel.consensus;
 
 import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -79,6 +80,15 @@ final class Progress {
     this.next = next;
     this.heardNanos = nowNanos;
     this.advancedNanos = nowNanos;
+  }
+
+  void checkInvariants() {
+    Invariant.check(match < next, "the next entry to send must follow the match index");
+    Invariant.check(
+        mode == Mode.REPLICATE || inflights.isEmpty(),
+        "appends are in flight only while replicating");
+    Invariant.check(
+        !inflights.isEmpty() || inflightBytes == 0, "the size of the appends in flight is wrong");
   }
 
   long sentCommit() {
@@ -180,6 +190,7 @@ final class Progress {
   }
 
   void sent(long last, long bytes, long nowNanos) {
+    Invariant.check(last >= next, "an append must begin at the next entry to send");
     if (inflights.isEmpty()) {
       advancedNanos = nowNanos;
     }

@@ -90,8 +90,21 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
         armHeartbeat();
       }
       reads.onLeader(replica.leads() ? NodeId.NONE : replica.leader());
+      checkInvariants();
     } finally {
       replica.endStep();
+    }
+  }
+
+  /// Checks what must hold after every step, whichever input it handled.
+  private void checkInvariants() {
+    replica.checkInvariants();
+    follower.checkInvariants();
+    if (!replica.leads()) {
+      Invariant.check(replication.isAlone(), "only the leader tracks peers");
+      Invariant.check(reads.isIdle(), "only the leader confirms reads");
+      Invariant.check(!transfer.inProgress(), "only the leader transfers leadership");
+      Invariant.check(!reconfiguration.inProgress(), "only the leader changes the voters");
     }
   }
 

@@ -94,6 +94,7 @@ final class RaftLog {
 
   void truncateFrom(long index) {
     Invariant.check(index > applied, "cannot truncate applied entries");
+    Invariant.check(has(index), "the truncation index is not in the log");
     bytes -= bytes(index - 1, lastIndex());
     entries.subList((int) (index - boundaryIndex - 1), entries.size()).clear();
     configurations.subList(1, configurations.size()).removeIf(change -> change.index() >= index);
@@ -106,6 +107,7 @@ final class RaftLog {
     long freed = bytes(boundaryIndex, index);
     bytes -= freed;
     appliedBytes -= freed;
+    Invariant.check(appliedBytes >= 0 && appliedBytes <= bytes, "the log's sizes do not add up");
     entries.subList(0, (int) (index - boundaryIndex)).clear();
     boundaryIndex = index;
     boundaryTerm = term;

@@ -100,6 +100,24 @@ final class RaftState {
     effects = OUTSIDE_STEP;
   }
 
+  /// Checks the relations between the fields. They hold between steps, but not always within one.
+  void checkInvariants() {
+    Invariant.check(commit <= log.lastIndex(), "the commit index is beyond the end of the log");
+    Invariant.check(durable <= log.lastIndex(), "the durable index is beyond the end of the log");
+    Invariant.check(log.lastTerm() <= term(), "the log's last term is above the current term");
+    Invariant.check(
+        unsyncedBytes >= 0 && log.waitingBytes() >= 0, "the backlog's size is negative");
+    if (role == Role.LEADER || role == Role.CANDIDATE) {
+      Invariant.check(
+          ballot.votedFor().equals(self) || ballot.lost(),
+          "a leader or candidate must have voted for itself");
+    }
+    if (role != Role.FOLLOWER) {
+      Invariant.check(
+          leader.equals(leads() ? self : NodeId.NONE), "only a follower has another leader");
+    }
+  }
+
   void start(RaftInput.Start start) {
     ballot = start.ballot();
     Boundary boundary = start.boundary();
@@ -159,6 +177,10 @@ final class RaftState {
 
   boolean leads() {
     return role == Role.LEADER;
+  }
+
+  void checkLeads() {
+    Invariant.check(leads(), "only the leader may take this step");
   }
 
   NodeId leader() {
@@ -230,6 +252,7 @@ final class RaftState {
   /// Replaces a lost ballot with a valid one. The node may already have voted in the current term,
   /// so it records a vote for itself, which keeps it from voting again.
   void regainBallot() {
+    Invariant.check(ballot.lost(), "only a lost ballot can be replaced");
     save(new Ballot(term(), self));
   }
 
@@ -322,6 +345,7 @@ final class RaftState {
     Invariant.check(entry.term() <= term(), "the entry's term is above the current term");
     log.append(entry);
     unsyncedBytes += entry.memoryBytes();
+    Invariant.check(durable < entry.index(), "a new entry cannot be durable yet");
     effects.add(new RaftEffect.Append(entry));
     trace(new RaftTrace.Appended(entry));
   }
@@ -330,6 +354,7 @@ final class RaftState {
     Invariant.check(index > commit, "cannot truncate committed entries");
     Invariant.check(!leads(), "a leader must not truncate its log");
     log.truncateFrom(index);
+    Invariant.check(log.lastIndex() == index - 1, "the log must end before the truncated entry");
     durable = Math.min(durable, index - 1);
     unsyncedBytes = log.bytes(durable, log.lastIndex());
     effects.add(new RaftEffect.TruncateFrom(index));

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.consensus;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ final class Reads {
     this.replica = replica;
     this.replication = replication;
     this.lastId = choices.choice("read-ids").between(0, RaftMessage.NUMBERS_END / 2);
+  }
+
+  /// Whether no read awaits confirmation by this node.
+  boolean isIdle() {
+    return unconfirmed.isEmpty() && awaitingFirstCommit.isEmpty();
   }
 
   void onRead(Object ticket) {
@@ -156,6 +162,7 @@ final class Reads {
   }
 
   private void enqueue(@Nullable NodeId follower, Object ticket) {
+    replica.checkLeads();
     if (unconfirmed.size() + awaitingFirstCommit.size() >= WAITING_MAX) {
       release(new PendingRead(follower, ticket, 0, 0));
     } else if (!hasCommittedInTerm()) {
@@ -174,6 +181,8 @@ final class Reads {
 
   /// Answers a read. An index of 0 rejects it, because too many reads are waiting.
   private void release(PendingRead read) {
+    replica.checkLeads();
+    Invariant.check(read.index() <= replica.commit(), "a read index must be committed");
     if (read.follower() != null) {
       replication.sendCommit(read.follower());
       replica.send(

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.consensus;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
@@ -54,6 +55,10 @@ final class Reconfiguration {
   Reconfiguration(RaftState replica, Replication replication) {
     this.replica = replica;
     this.replication = replication;
+  }
+
+  boolean inProgress() {
+    return pending != null;
   }
 
   void onReconfigure(RaftInput.Reconfigure input) {
@@ -141,7 +146,7 @@ final class Reconfiguration {
     if (replica.log.term(replication.majorityIndex()) != replica.term()) {
       return new Refusal(ErrorCode.UNAVAILABLE, "the leader is new; try again");
     }
-    if (pending != null
+    if (inProgress()
         || replica.log.configuration().joint()
         || replica.log.configurationIndex() > replication.majorityIndex()) {
       return new Refusal(
@@ -173,6 +178,7 @@ final class Reconfiguration {
       return;
     }
     Configuration current = replica.log.configuration();
+    Invariant.check(!current.joint(), "only one change of voters may be in progress");
     int requiredVersion = Math.max(change.version(), replication.abilitiesOfAll().version());
     for (NodeId voter : change.target().voters()) {
       if (current.votes(voter)) {
@@ -221,6 +227,7 @@ final class Reconfiguration {
   /// Takes the next step once a quorum has the latest configuration, even if an earlier leader
   /// appended it.
   void onCommit() {
+    replica.checkLeads();
     if (replica.log.configurationIndex() > replication.majorityIndex()) {
       return;
     }

@@ -117,6 +117,7 @@ final class Replication {
 
   /// Starts a term as leader.
   void onElected() {
+    replica.checkLeads();
     peers.clear();
     round = 0;
     majorityIndex = 0;
@@ -163,6 +164,7 @@ final class Replication {
 
   /// Starts replicating to a node, unless it is already a peer.
   void track(NodeId peer) {
+    replica.checkLeads();
     if (!peer.equals(replica.self) && !peers.containsKey(peer)) {
       Progress progress = new Progress(peer, replica.log.lastIndex() + 1, replica.now());
       peers.put(peer, progress);
@@ -418,6 +420,7 @@ final class Replication {
   /// Runs once per heartbeat interval. Steps down if no majority has replied within an election
   /// timeout (CheckQuorum, section 6.2), and retries probes and stalled appends.
   void tick() {
+    replica.checkLeads();
     long timeoutNanos = replica.config.electionNanos();
     NodeId self = replica.self;
     Configuration voters = replica.log.configuration();
@@ -472,6 +475,7 @@ final class Replication {
   }
 
   void onHeartbeatAnswered(NodeId from, RaftMessage.HeartbeatAnswered message) {
+    replica.checkLeads();
     Progress peer = peers.get(from);
     if (peer != null) {
       peer.markActive(replica.now());
@@ -480,6 +484,7 @@ final class Replication {
   }
 
   void onAppended(NodeId from, RaftMessage.Appended message) {
+    replica.checkLeads();
     Progress peer = peers.get(from);
     if (peer == null) {
       return;
@@ -500,6 +505,7 @@ final class Replication {
   }
 
   void onRefused(NodeId from, RaftMessage.Refused message) {
+    replica.checkLeads();
     Progress peer = peers.get(from);
     if (peer == null) {
       return;
@@ -527,6 +533,7 @@ final class Replication {
   /// majority without that node then steps down. This is intended: to recover, the node needs the
   /// other voters' terms, and those voters answer only when there is no leader.
   void onAskTail(NodeId from, RaftMessage.AskTail message) {
+    replica.checkLeads();
     track(from);
     Progress peer = peers.get(from);
     if (peer == null) {
@@ -620,6 +627,7 @@ final class Replication {
   /// Commits the highest index that a quorum holds durably, if its entry is from the current term.
   /// Entries from earlier terms are committed only indirectly (section 3.6.2).
   void maybeCommit() {
+    replica.checkLeads();
     long quorumIndex = replica.log.configuration().quorumValue(this::matchOf);
     long before = replica.commit();
     if (quorumIndex > before && replica.log.term(quorumIndex) == replica.term()) {
@@ -696,6 +704,7 @@ final class Replication {
 
   /// Sends a probe or as many entries as flow control allows, reading from disk if necessary.
   private void replicate(Progress peer) {
+    peer.checkInvariants();
     if (peer.next() <= replica.log.boundary()) {
       readLogFor(peer);
       return;
@@ -736,6 +745,8 @@ final class Replication {
   }
 
   private void send(Progress peer, long previousTerm, List<Entry> entries) {
+    Invariant.check(
+        peer.mode() != Progress.Mode.SNAPSHOT, "a peer that needs a snapshot gets no entries");
     replica.send(
         peer.id,
         new RaftMessage.Append(

@@ -48,6 +48,8 @@ final class SnapshotSender {
   }
 
   void offer(Progress peer) {
+    replica.checkLeads();
+    Invariant.check(peer.mode() == Progress.Mode.SNAPSHOT, "the peer needs no snapshot");
     if (!waiting.contains(peer.id)) {
       waiting.add(peer.id);
     }

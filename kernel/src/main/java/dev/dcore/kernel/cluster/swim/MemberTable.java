@@ -406,6 +406,7 @@ final class MemberTable {
     }
     claims[slot] = null;
     free.add(slot);
+    checkCounters();
   }
 
   /// Returns the first slot that matches, or [#NONE].
@@ -467,6 +468,7 @@ final class MemberTable {
       claims = Arrays.copyOf(claims, length);
       states = Arrays.copyOf(states, length);
     }
+    Invariant.check(!has(slot), "a new member needs a free slot");
     claims[slot] = received;
     states[slot] = (byte) MemberIndex.code(MemberState.ALIVE);
     participants++;
@@ -496,6 +498,7 @@ final class MemberTable {
   /// Every update of a row goes through here, which keeps the counters, indexes and digest
   /// consistent.
   private void set(int slot, DecodedClaim claim, MemberState state) {
+    Invariant.check(claim.claim().id().equals(id(slot)), "a slot must keep its member");
     subtractFromDigest(slot);
     participants += oneIf(state.participates()) - oneIf(participates(slot));
     dead += oneIf(state == MemberState.DEAD) - oneIf(state(slot) == MemberState.DEAD);
@@ -514,6 +517,13 @@ final class MemberTable {
     }
     ranks.rank(id(slot), rank(slot));
     addToDigest(slot);
+    checkCounters();
+  }
+
+  private void checkCounters() {
+    Invariant.check(
+        participants >= 0 && dead >= 0 && participants + dead <= size() && bytes >= 0,
+        "the table's counters do not match its rows");
   }
 
   /// Returns the member's incarnation and state as one comparable number ([MemberIndex#rank]).

@@ -2,6 +2,7 @@ package dev.dcore.kernel.cluster.swim;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.topology.Coordinate;
 import dev.dcore.kernel.cluster.topology.PeerPaths;
@@ -224,6 +225,7 @@ final class Prober {
     if (probe == null || extendForPause(step, probe, new SwimTimer.ProbeDeadline(sequence))) {
       return;
     }
+    Invariant.check(probe.escalated, "a probe fails only after its indirect pings");
     probes.remove(probe);
     if (config.health().nacks() && probe.relaysAsked > 0) {
       health.onProbeFailed(Math.max(0, probe.relaysAsked - probe.nacks));
@@ -288,6 +290,7 @@ final class Prober {
 
   private void start(Step step, int slot, boolean observes) {
     NodeId target = view.table().id(slot);
+    Invariant.check(!target.equals(self.id()), "a node does not probe itself");
     if (probes.size() >= PROBES_MAX || isProbed(target)) {
       return;
     }

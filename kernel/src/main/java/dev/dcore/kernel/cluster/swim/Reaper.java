@@ -1,5 +1,6 @@
 package dev.dcore.kernel.cluster.swim;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -154,11 +155,14 @@ final class Reaper {
   }
 
   private void reapMember(Step step, int slot) {
+    Invariant.check(!table.participates(slot), "a live member must not be reaped");
     Member member = table.view(slot);
     add(new Tombstone(member.id(), member.incarnation(), member.state(), true));
     order.remove(slot);
     suspicions.end(slot);
     table.remove(slot);
+    Invariant.check(
+        table.slot(member.id()) == MemberTable.NONE, "a reaped member is still in the table");
     seen.clear();
     MemberEvent.Kind kind = MemberEvent.Kind.REAPED;
     step.trace(new SwimTrace.ViewChanged(member.name(), kind.label(), member.incarnation(), ""));

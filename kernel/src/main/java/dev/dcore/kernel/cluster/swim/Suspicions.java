@@ -1,5 +1,6 @@
 package dev.dcore.kernel.cluster.swim;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.FailureDetector.Observation;
 import dev.dcore.kernel.cluster.MemberState;
@@ -54,6 +55,9 @@ final class Suspicions {
   /// Starts suspecting a member. This replaces any suspicion of an older incarnation of that
   /// member.
   void begin(Step step, int slot, long incarnation, NodeId accuser) {
+    Invariant.check(
+        table.state(slot) == MemberState.SUSPECT && table.incarnation(slot) == incarnation,
+        "a suspicion must match the table");
     Suspicion suspicion =
         new Suspicion(incarnation, step.nowNanos(), pauses.totalNanos(step.nowNanos()));
     suspicion.accuse(accuser, config.suspicion().accusersMax());

@@ -520,6 +520,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void finishJoining(Step step) {
+    Invariant.check(self.phase() == Phase.JOINING, "the node is not joining");
     enter(step, Phase.UP);
     step.cancel(new SwimTimer.JoinRetry());
     // An operator's unanswered joins share that timer, and set it again.
@@ -591,6 +592,9 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
 
   private void enter(Step step, Phase phase) {
     self.phase(phase);
+    Invariant.check(
+        self.claim().left() == isLeavingOrDown(),
+        "the node's claim must say whether it is leaving");
     if (phase == Phase.UP) {
       view.conflicts().up(step.nowNanos());
     }

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.cluster.swim;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -301,6 +302,8 @@ final class View {
 
   private void merge(
       Step step, SwimMessage.StateEntry entry, DecodedClaim decoded, boolean gossip) {
+    Invariant.check(
+        !decoded.claim().id().equals(self.id()), "this node has no row in its own table");
     int existingSlot = table.slot(decoded.claim().id());
     boolean wasLive = existingSlot != MemberTable.NONE && table.participates(existingSlot);
     long bootBefore =
@@ -477,6 +480,7 @@ final class View {
 
   /// Suspects a member, or confirms an existing suspicion.
   private void suspect(Step step, int slot, long incarnation, Evidence.Log evidence) {
+    Invariant.check(table.participates(slot), "only a live member can be suspected");
     Accusation accusation = new Accusation(table.id(slot), incarnation, false, self.id());
     MemberEvent.Kind change = table.accuse(step.nowNanos(), accusation);
     if (change != null) {

@@ -103,6 +103,19 @@ final class GroupCommit {
     this.allocator = allocator;
   }
 
+  /// Checks the invariants of an open log.
+  void checkInvariants() {
+    Invariant.check(
+        synced <= submitted && written <= submitted,
+        "only submitted records can be written or synced");
+    Invariant.check(submitted < nextSequence, "only appended records can be submitted");
+    Invariant.check(
+        !waiting.isEmpty() || submitted == nextSequence - 1,
+        "every record must be waiting or submitted");
+    Invariant.check(
+        !syncing || syncOperationsPending > 0, "a sync must have an operation in flight");
+  }
+
   /// Directs later batches to this segment, and seals the previous one.
   ///
   /// @param durable the log's last sequence, which must be synced
@@ -114,6 +127,7 @@ final class GroupCommit {
       written = durable;
       synced = durable;
     } else {
+      Invariant.check(durable == synced, "a segment must begin after the last synced record");
       submitForSync(Seal.of(tail, segment.ordinal(), allocator));
       submitForSync(new DiskOperation.Sync(tail.file()));
     }
@@ -233,6 +247,7 @@ final class GroupCommit {
   }
 
   private void write(long nowNanos, Batch batch) {
+    Invariant.check(batch.firstSequence() == submitted + 1, "batches must be written in order");
     if (submitted == (syncing ? syncCovers : synced)) {
       firstUnsyncedNanos = nowNanos;
     }
@@ -256,6 +271,8 @@ final class GroupCommit {
     marked = synced;
     long offset = segment.end();
     segment.add(length, checksum, batch.runs());
+    Invariant.check(
+        segment.end() <= segment.header().capacity(), "a batch must fit into its segment");
     bytes.limit(bytes.capacity());
     submitted = Math.max(submitted, batch.lastSequence());
     writing.add(batch);
@@ -273,6 +290,7 @@ final class GroupCommit {
 
   /// Handles the completion of the oldest write.
   void onWritten() {
+    Invariant.check(!writing.isEmpty(), "no write is in flight");
     Batch batch = writing.remove();
     written = Math.max(written, batch.lastSequence());
     if (batch == large) {
@@ -285,10 +303,12 @@ final class GroupCommit {
   /// Handles the completion of one of the operations counted in `syncOperationsPending`. `synced`
   /// advances only when all of them have completed.
   void onSynced(long nowNanos) {
+    Invariant.check(syncOperationsPending > 0, "no sync is in flight");
     syncOperationsPending--;
     if (syncOperationsPending > 0 || !syncing) {
       return;
     }
+    Invariant.check(syncCovers >= synced, "the synced sequence must not decrease");
     syncing = false;
     if (config.policy().acknowledgesSynced()) {
       delay.onSynced(nowNanos, syncCovers - synced, nextSequence - 1 - syncCovers);
@@ -312,6 +332,7 @@ final class GroupCommit {
 
   /// Syncs all submitted writes, including a mark.
   void sync(long nowNanos) {
+    Invariant.check(!syncing, "only one sync may be in flight");
     delay.onSync(nowNanos);
     syncing = true;
     syncs++;

@@ -227,9 +227,21 @@ public final class Log implements Protocol<LogInput, LogEffect> {
       }
       if (!(input instanceof LogInput.Append append && append.more())) {
         advance(nowNanos);
+        checkInvariants();
       }
     } finally {
       operations.end();
+    }
+  }
+
+  private void checkInvariants() {
+    if (stage == Stage.OPEN || stage == Stage.ROTATING) {
+      batches.checkInvariants();
+      Invariant.check(segments.getLast() == batches.tail(), "only the last segment is written");
+      Invariant.check(
+          acknowledged <= batches.submitted(), "only submitted records can be acknowledged");
+      Invariant.check(
+          nextSegment == null || stage == Stage.ROTATING, "only a rotation has a next segment");
     }
   }
 
@@ -486,6 +498,8 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   }
 
   private void beginSegment() {
+    Invariant.check(
+        batches.quiescent(), "a full segment must be synced before the next one begins");
     Segment tail = batches.tail();
     SegmentHeader header = SegmentHeader.after(tail, start, batches.synced(), config);
     nextSegment = new Segment(config.directory(), header, config.segmentBytes());
@@ -496,6 +510,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   }
 
   private void onHeader() {
+    Invariant.check(stage == Stage.ROTATING, "a header is written only during a rotation");
     Segment segment = Invariant.present(nextSegment, "no rotation is in progress");
     if (!headerWritten) {
       headerWritten = true;
@@ -516,6 +531,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     while (!truncations.isEmpty() && truncations.getFirst().sequence() <= batches.synced()) {
       start = Math.max(start, truncations.removeFirst().start());
     }
+    Invariant.check(start <= batches.synced() + 1, "only synced records can be dropped");
     while (segments.size() > 1 && segments.get(1).firstSequence() <= start) {
       Segment dead = segments.removeFirst();
       operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(dead.file()));
