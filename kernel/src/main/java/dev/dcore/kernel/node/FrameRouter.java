@@ -136,6 +136,11 @@ final class FrameRouter {
     families.add(family);
   }
 
+  /// Registers a protocol whose messages arrive only on streams.
+  <M> void addStreams(MessageTable<M> table, Receiver<M> receiver) {
+    add(new Family<>(table, _ -> false, _ -> true, receiver));
+  }
+
   /// Sets the listener that gets the sender of every accepted frame, whatever its protocol.
   void onSender(Consumer<NodeId> listener) {
     senderListener = listener;

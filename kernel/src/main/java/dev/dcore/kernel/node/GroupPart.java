@@ -4,8 +4,6 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.consensus.DroppedMessages;
 import dev.dcore.kernel.consensus.RaftConfig;
@@ -16,13 +14,11 @@ import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
-import dev.dcore.kernel.founding.Surroundings;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.overload.RecentSum;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
@@ -40,12 +36,8 @@ import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.StoreAnswer;
 import dev.dcore.kernel.service.Host;
-import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientCall;
-import dev.dcore.kernel.store.ClientEffect;
 import dev.dcore.kernel.store.ClientInput;
-import dev.dcore.kernel.store.ClientMessage;
-import dev.dcore.kernel.store.ClientMessages;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
@@ -54,8 +46,6 @@ import dev.dcore.kernel.upstream.CallRelay;
 import dev.dcore.kernel.upstream.Downstreams;
 import dev.dcore.kernel.upstream.Upstream;
 import dev.dcore.kernel.voters.NamedVoters;
-import dev.dcore.kernel.voters.VoterList;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,26 +53,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Connects a node to its Raft group. It hosts the node's replica, if there is one, and the store
-/// client, whose calls go to that replica or to other nodes. The membership protocol supplies the
-/// addresses of peers, and reports their failures.
+/// Hosts the node's replica of its Raft group: opens it once the voters are known, passes requests
+/// to it, and carries its Raft messages. [StoreCalls] carries the calls of clients, and
+/// [GroupPeers] knows the addresses of the other nodes.
 ///
 /// On a member that has no replica and was given no voters, an [Upstream] takes the replica's
 /// place.
 ///
 /// A node that belongs to no group has a private store instead. That store is a Raft group of one,
 /// which opens on the first request and exchanges no messages.
-///
-/// Invariant: every group has an identifying number, and calls and replies with another group's
-/// number have no effect. They are turned into redirects, so that the client tries another node.
 final class GroupPart
     implements Part, GroupReplica.Outputs, LeaderExitDetector.Outputs, NamedVoters.Replica {
-  /// A client without a replica ignores other Raft groups for this long after the last successful
-  /// reply from its own group. After that it may switch groups. This is necessary because a store
-  /// gets a new group number when it is restored from a backup.
-  private static final long GROUP_PINNED_NANOS = Duration.ofSeconds(5).toNanos();
-
-  private static final String OTHER_STORE = "it belongs to another replicated store";
 
   private final Loop loop;
   private final NodeConfig config;
@@ -90,28 +71,15 @@ final class GroupPart
   private final OrderedBytes state;
   private final Swim swim;
   private final FrameRouter router;
-  private final CallOutbox outbox;
   private final Choices choices;
 
   /// Traces inputs and effects for debugging. It has no influence on the protocols.
   private final Steps steps;
 
+  private final GroupPeers peers;
+  private final StoreCalls calls;
   private final LeaderExitDetector leaderExit;
 
-  /// Members that take part in the cluster, by their addresses.
-  private final Map<Address, NodeId> byAddress = new LinkedHashMap<>();
-
-  private final Map<NodeId, Address> byId = new LinkedHashMap<>();
-
-  /// The address at which each node was last called. Dead nodes are called too, since they may be
-  /// back.
-  private final Map<NodeId, Address> calledAddresses = new LinkedHashMap<>();
-
-  /// The number of times that [#substituteFor] has returned a member. It drives the round-robin
-  /// choice, in which each member is returned twice in a row.
-  private int substitutions;
-
-  private final RecentSum shedCalls = new RecentSum();
   private NodeId self = NodeId.NONE;
   private @Nullable ReopeningReplica reopening;
 
@@ -119,7 +87,6 @@ final class GroupPart
   private @Nullable GroupReplica replica;
 
   private @Nullable EraExchange eras;
-  private @Nullable StoreClients client;
   private @Nullable Upstream upstream;
 
   /// Null on a node that runs no such service.
@@ -130,20 +97,9 @@ final class GroupPart
 
   private record Reviewed(long group, List<NodeId> voters, boolean settled, boolean leads) {}
 
-  // Null until a member without a replica asks to use this node's.
+  /// Null until a member without a replica asks to use this node's.
   private @Nullable Downstreams downstreams;
-  private @Nullable CallRelay relay;
 
-  /// The number of the group that sent the client's last successful remote reply. [#servedNanos] is
-  /// the time of that reply.
-  private long servingGroup = GroupOrigin.UNKNOWN;
-
-  private long servedNanos;
-
-  /// The node that last served the client. A node without a replica redirects callers to it.
-  private NodeId lastServer = NodeId.NONE;
-
-  private @Nullable Address sharedReplyTo;
   private boolean isLeader;
 
   /// Until this time the replica takes no writes; see [#holdWrites].
@@ -175,23 +131,14 @@ final class GroupPart
     this.state = state;
     this.swim = swim;
     this.router = router;
-    this.outbox = new CallOutbox(router, config.settings().address());
+
     this.choices = choices;
     this.steps = steps;
+    this.peers = new GroupPeers(swim);
+    this.calls = new StoreCalls(loop, config, router, this, peers, choices, steps);
     this.leaderExit = new LeaderExitDetector(raftConfig(config), this);
     router.onSender(leaderExit::onFrame);
-    router.add(
-        new FrameRouter.Family<>(
-            RaftMessages.TABLE,
-            _ -> false,
-            _ -> true,
-            (frame, _, message) -> onMessage(frame, message)));
-    router.add(
-        new FrameRouter.Family<>(
-            ClientMessages.TABLE,
-            _ -> false,
-            _ -> true,
-            (frame, _, message) -> onMessage(frame, message)));
+    router.addStreams(RaftMessages.TABLE, (frame, _, message) -> onMessage(frame, message));
   }
 
   /// Sets the component that tells replicas when the store has been restored from a backup. Called
@@ -202,6 +149,18 @@ final class GroupPart
 
   void use(NamedVoters service) {
     namedVoters = service;
+  }
+
+  @Nullable NamedVoters namedVoters() {
+    return namedVoters;
+  }
+
+  NodeId self() {
+    return self;
+  }
+
+  StoreCalls calls() {
+    return calls;
   }
 
   /// Returns the name of a member or of a voter, or else its id.
@@ -233,9 +192,10 @@ final class GroupPart
 
   private Downstreams downstreams(Host host, ReopeningReplica served) {
     if (downstreams == null) {
-      relay = new CallRelay(router::nextRequest, this::call);
+
       downstreams =
-          new Downstreams(host, this::toReplica, served::servedEra, relay, electionNanos());
+          new Downstreams(
+              host, this::toReplica, served::servedEra, calls.openRelay(), electionNanos());
     }
     return downstreams;
   }
@@ -255,7 +215,7 @@ final class GroupPart
     GroupConfig group = config.group();
     if (group != null && group.awaitsVoters()) {
       // Calls wait for the bootstrap, as they would for a leader.
-      startClient(group, List.of(self));
+      calls.startClient(group.replica() || upstream != null, List.of(self));
     } else if (group != null) {
       openGroup(group.voters().isEmpty() ? group.withVoters(List.of(self)) : group);
     }
@@ -280,93 +240,23 @@ final class GroupPart
     useVoters(decided.voters());
   }
 
-  /// Returns the view of this node that the bootstrap protocol uses.
-  Surroundings surroundings(SeedCheck seeds, Membership membership) {
-    return new Surroundings() {
-      @Override
-      public List<String> unheard() {
-        List<String> unheard = seeds.unreached();
-        return unheard.isEmpty() && membership.delaysBootstrap()
-            ? List.of("the members of an earlier seed at this address")
-            : unheard;
-      }
+  /// @param reason empty if nothing blocks the bootstrap
+  void onBootstrapBlocked(String reason) {
+    blockedReason = reason.isEmpty() ? null : reason;
+  }
 
-      @Override
-      public void awaits(int expected) {
-        membership.onAwaitingBootstrap(expected);
-      }
+  void onBootstrapDecided() {
+    deferred = awaitsBootstrap() ? new ArrayList<>() : null;
+  }
 
-      @Override
-      public void bringsNoStore() {
-        membership.onBringingNoStore();
-      }
+  /// Returns the number of the shared store that this node replicates, or 0 if there is none yet.
+  long sharedStore() {
+    return replica == null || hasPrivateStore() ? GroupOrigin.UNKNOWN : replica.group();
+  }
 
-      @Override
-      public List<String> silentSeeds() {
-        return seeds.silentSeeds();
-      }
-
-      @Override
-      public boolean isDismissed(NodeId member) {
-        return seeds.isDismissed(member);
-      }
-
-      @Override
-      public void blocked(String reason) {
-        blockedReason = reason.isEmpty() ? null : reason;
-      }
-
-      @Override
-      public void decided() {
-        deferred = awaitsBootstrap() ? new ArrayList<>() : null;
-      }
-
-      @Override
-      public long electionNanos() {
-        return GroupPart.this.electionNanos();
-      }
-
-      @Override
-      public long store() {
-        return replica == null || hasPrivateStore() ? GroupOrigin.UNKNOWN : replica.group();
-      }
-
-      @Override
-      public List<NodeId> ledVoters() {
-        return isLeader && replica != null ? replica.voters() : List.of();
-      }
-
-      @Override
-      public VoterList announcement() {
-        return namedVoters == null ? VoterList.NONE : namedVoters.announcement();
-      }
-
-      @Override
-      public List<VoterList.Voter> knownVoters() {
-        return namedVoters == null ? List.of() : namedVoters.votersOf(store());
-      }
-
-      @Override
-      public boolean wasOnlyVoter() {
-        return namedVoters != null
-            && namedVoters.list().voters().stream()
-                .map(VoterList.Voter::id)
-                .toList()
-                .equals(List.of(self));
-      }
-
-      @Override
-      public void onAnnounced(VoterList voters) {
-        if (namedVoters != null) {
-          namedVoters.onAnnounced(voters);
-        }
-      }
-
-      @Override
-      public List<NodeId> seeds() {
-        return seeds.seedIds();
-      }
-    };
+  /// Returns the voters if this node is the leader, and otherwise an empty list.
+  List<NodeId> ledVoters() {
+    return isLeader && replica != null ? replica.voters() : List.of();
   }
 
   long electionNanos() {
@@ -378,23 +268,9 @@ final class GroupPart
     return group == null ? RaftConfig.DEFAULT : group.raft();
   }
 
-  private void startClient(GroupConfig group, List<NodeId> voters) {
-    if (client == null) {
-      boolean hasReplica = group.replica() || upstream != null;
-      client =
-          new StoreClients(
-              random -> new Client(hasReplica, random, router::nextRequest, electionNanos()),
-              choices,
-              this::now,
-              steps,
-              next -> call(next.call(), next.to(), next.what()),
-              this::onCompleted);
-    }
-    toClient(new ClientInput.Nodes(voters));
-  }
-
   private void openGroup(GroupConfig group) {
-    startClient(group, hasPrivateStore() ? List.of(self) : group.voters());
+    calls.startClient(
+        group.replica() || upstream != null, hasPrivateStore() ? List.of(self) : group.voters());
     if (group.replica()) {
       reopening =
           new ReopeningReplica(
@@ -423,8 +299,18 @@ final class GroupPart
     return opened;
   }
 
-  private boolean hasPrivateStore() {
+  /// Returns whether this node's store has no replicas on other nodes, and never will.
+  boolean hasPrivateStore() {
     return config.group() == null;
+  }
+
+  boolean hasUpstream() {
+    return upstream != null;
+  }
+
+  /// Whether a call that the client addresses to this node is served without the network.
+  boolean servesLocally(NodeId to) {
+    return to.equals(NodeId.NONE) || to.equals(self) || (eras != null && eras.isSuperseded());
   }
 
   /// Returns the snapshot bytes sent so far to each receiving replica, in answer to
@@ -437,13 +323,8 @@ final class GroupPart
     return replica == null ? List.of() : replica.occupancy();
   }
 
-  /// Returns whether this node's store may have replicas on other nodes.
-  boolean isShared() {
-    return !hasPrivateStore();
-  }
-
   private void openPrivateStore() {
-    if (hasPrivateStore() && client == null && !self.equals(NodeId.NONE)) {
+    if (hasPrivateStore() && !calls.hasClient() && !self.equals(NodeId.NONE)) {
       openGroup(GroupConfig.ofOwnStore());
     }
   }
@@ -472,26 +353,20 @@ final class GroupPart
       case Command.UseGroup(long ticket, GroupRequest request) ->
           toReplica(request, answer -> loop.deliver(new Delivery.GroupAnswered(ticket, answer)));
       case Command.Submit(long ticket, byte[] body, long timeout, var fence) ->
-          submit(ticket, guard, isUpkeep, new ClientInput.Submit(ticket, body, timeout, fence));
+          calls.submit(
+              ticket, guard, isUpkeep, new ClientInput.Submit(ticket, body, timeout, fence));
       case Command.Ask(long ticket, byte[] query, ReadLevel level, long timeout) ->
-          submit(ticket, guard, isUpkeep, new ClientInput.Ask(ticket, query, level, timeout));
+          calls.submit(ticket, guard, isUpkeep, new ClientInput.Ask(ticket, query, level, timeout));
       case Command.AskLeader(long ticket, byte[] question, long timeout) ->
-          submit(ticket, guard, isUpkeep, new ClientInput.AskLeader(ticket, question, timeout));
-    }
-  }
-
-  private void submit(long ticket, byte @Nullable [] guard, boolean isUpkeep, ClientInput input) {
-    if (client == null) {
-      loop.deliver(new Delivery.Completed(ticket, refused()));
-    } else {
-      client.submit(guard == null ? input : new ClientInput.Guarded(guard, input), isUpkeep);
+          calls.submit(
+              ticket, guard, isUpkeep, new ClientInput.AskLeader(ticket, question, timeout));
     }
   }
 
   void toReplica(GroupRequest request, Consumer<GroupAnswer> answer) {
     if (deferred != null && !(request instanceof GroupRequest.Call)) {
       deferred.add(() -> toReplica(request, answer));
-    } else if (upstream != null && client != null) {
+    } else if (upstream != null && calls.hasClient()) {
       upstream.request(request, answer);
     } else if (reopening == null) {
       // UNAVAILABLE would make a client give up, so it is not used for client calls. The client
@@ -500,7 +375,7 @@ final class GroupPart
       ErrorCode code = unavailable ? ErrorCode.UNAVAILABLE : ErrorCode.FAILED_PRECONDITION;
       answer.accept(
           new GroupAnswer.Replied(
-              new ClientReply.NotLeader(code, noReplica().sentence(), lastServer)));
+              new ClientReply.NotLeader(code, noReplica().sentence(), calls.lastServer())));
     } else if (now() < heldUntilNanos
         && request instanceof GroupRequest.Call(ClientCall call)
         && isWrite(CallRelay.unguarded(call))) {
@@ -526,7 +401,7 @@ final class GroupPart
   @Override
   public @Nullable RaftStatus runningRaft() {
     List<GroupAnswer> answers = new ArrayList<>();
-    if (replica != null && isShared()) {
+    if (replica != null && !hasPrivateStore()) {
       replica.request(now(), new GroupRequest.AskStatus(), answers::add); // Answered at once.
     }
     return !answers.isEmpty()
@@ -563,13 +438,27 @@ final class GroupPart
     return group != null && group.replica() && group.awaitsVoters() && replica == null;
   }
 
-  private Outcome refused() {
+  /// Replaces a timeout by its cause, if the node knows why it cannot reach the store. Every other
+  /// outcome is kept, because a remote replica can serve a call before the local replica opens.
+  Outcome explained(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Rejected rejected)) {
+      return outcome;
+    }
+    ErrorCode code = rejected.code();
+    boolean unreached = code == ErrorCode.TIMEOUT || code == ErrorCode.UNAVAILABLE;
+    if (upstream != null && unreached) {
+      return Outcome.failed(upstream.obstacle().or(rejected.refusal()));
+    }
+    return awaitsBootstrap() && (unreached || code == ErrorCode.OVERLOADED) ? refused() : outcome;
+  }
+
+  Outcome refused() {
     Refusal why = noReplica();
     return new Outcome.Rejected(why.code(), why.sentence());
   }
 
   /// Explains why this node has no replica to serve a request.
-  private Refusal noReplica() {
+  Refusal noReplica() {
     if (self.equals(NodeId.NONE)) {
       return new Refusal(ErrorCode.UNAVAILABLE, "the node has not started yet");
     }
@@ -595,7 +484,7 @@ final class GroupPart
   /// that serves this node's client.
   @Override
   public long group() {
-    return replica == null ? servingGroup : replica.group();
+    return replica == null ? calls.servingGroup() : replica.group();
   }
 
   // ---------------------------------------------------------------------------------- other nodes
@@ -605,8 +494,8 @@ final class GroupPart
     if (local == null || hasPrivateStore()) {
       if (message instanceof RaftMessage.Learn(long _, NodeId learner)
           && learner.equals(frame.sender())
-          && byId.containsKey(lastServer)) {
-        send(lastServer, message);
+          && peers.liveAddressOf(calls.lastServer()) != null) {
+        send(calls.lastServer(), message);
       }
       return;
     }
@@ -617,129 +506,45 @@ final class GroupPart
     }
   }
 
-  private void onMessage(Frame frame, ClientMessage message) {
-    NodeId sender = frame.sender();
-    long senderGroup = FrameRouter.group(frame.body());
-    switch (message) {
-      case ClientMessage.Call call -> {
-        outbox.onReceived(call.replyTo(), frame, message);
-        onCall(sender, call, isOtherGroup(senderGroup));
-      }
-      case ClientMessage.Reply reply -> {
-        Address called = calledAddresses.get(sender);
-        if (called != null) {
-          outbox.onReceived(called, frame, message);
-        }
-        onReply(sender, reply, senderGroup);
-      }
-      case ClientMessage.Batch batch -> {
-        outbox.onReceived(batch.sender(), frame, message);
-        batch.calls().forEach(call -> onCall(sender, call, isOtherGroup(senderGroup)));
-        batch.replies().forEach(reply -> onReply(sender, reply, senderGroup));
-      }
-    }
-  }
-
-  private boolean isOtherGroup(long senderGroup) {
+  boolean isOtherGroup(long senderGroup) {
     return senderGroup != group()
         && senderGroup != GroupOrigin.UNKNOWN
         && group() != GroupOrigin.UNKNOWN;
   }
 
-  private void onReply(NodeId server, ClientMessage.Reply message, long senderGroup) {
-    ClientReply reply = message.reply();
-    boolean other = isOtherGroup(senderGroup);
-    if (other) {
-      boolean pinned = now() - servedNanos < GROUP_PINNED_NANOS;
-      servingGroup = pinned ? servingGroup : GroupOrigin.UNKNOWN;
-    } else if (reply instanceof ClientReply.Written || reply instanceof ClientReply.Answered) {
-      servingGroup = senderGroup;
-      lastServer = server;
-      servedNanos = now();
-    }
-    ClientReply checked = other ? new ClientReply.NotLeader(OTHER_STORE, NodeId.NONE) : reply;
-    toClient(new ClientInput.Replied(message.call(), server, checked));
-  }
-
-  private void onCall(NodeId caller, ClientMessage.Call call, boolean otherGroup) {
-    long number = call.call();
-    // Reuse the previous call's address object if it is equal. Thousands of calls may be pending,
-    // and each should retain as little memory as possible.
-    Address to =
-        sharedReplyTo != null && sharedReplyTo.equals(call.replyTo())
-            ? sharedReplyTo
-            : call.replyTo();
-    sharedReplyTo = to;
-    if (otherGroup && replica != null) {
+  /// Counts a call that a member of another group has sent.
+  void onOtherGroup(NodeId caller) {
+    if (replica != null) {
       replica.drop(caller, DroppedMessages.Reason.OTHER_GROUP);
     }
-    if (otherGroup || hasPrivateStore() || upstream != null) {
-      String why = otherGroup ? OTHER_STORE : noReplica().sentence();
-      reply(to, number, new ClientReply.NotLeader(ErrorCode.FAILED_PRECONDITION, why, NodeId.NONE));
-      return;
-    }
-    steps.effect(call.what(), "GroupReplica.request");
-    toReplica(new GroupRequest.Call(call.what()), answer -> reply(to, number, replyOf(answer)));
-  }
-
-  private void reply(Address to, long call, ClientReply reply) {
-    steps.effect(reply, "Transport.sendStream");
-    int oversizeBytes = outbox.send(to, new ClientMessage.Reply(call, reply), group());
-    if (oversizeBytes > 0) {
-      // The reply is too large, so send an error. A write has already taken effect, so it must not
-      // be reported as rejected.
-      ClientReply refused = CallRelay.tooLarge(oversizeBytes);
-      ClientReply error =
-          reply instanceof ClientReply.Written
-              ? new ClientReply.Indeterminate(refused.reason())
-              : refused;
-      outbox.send(to, new ClientMessage.Reply(call, error), group());
-    }
-  }
-
-  private ClientReply replyOf(GroupAnswer answer) {
-    ClientReply reply = ((GroupAnswer.Replied) answer).reply();
-    return upstream == null
-            && reply instanceof ClientReply.Stopped(var _, String reason, boolean everywhere)
-        ? new ClientReply.Stopped(
-            reply.refusal().code(), config.settings().name() + ": " + reason, everywhere)
-        : reply;
   }
 
   @Override
   public void onStreamFull(Address to, long ticket) {
-    ClientReply full = new ClientReply.NotLeader("the stream to the member is full", NodeId.NONE);
-    for (NodeId node : nodesCalledAt(to)) {
-      // The ticket of a batch does not identify its calls, so the client repeats all of them.
-      toClient(
-          ticket == CallOutbox.BATCH_TICKET
-              ? new ClientInput.Lost(node)
-              : new ClientInput.Replied(ticket, node, full));
-    }
+    calls.onStreamFull(to, ticket);
     disconnected(to);
   }
 
   @Override
   public void onStreamClosed(Address to, String reason) {
-    outbox.onStreamClosed(to);
-    nodesCalledAt(to).forEach(node -> toClient(new ClientInput.Lost(node)));
+    calls.onStreamClosed(to);
     disconnected(to);
-    NodeId peer = byAddress.get(to);
+    NodeId peer = peers.at(to);
     if (peer != null) {
       leaderExit.onStreamClosed(now(), peer);
     }
   }
 
   void onConnectionRefused(Address to) {
-    NodeId peer = byAddress.get(to);
+    NodeId peer = peers.at(to);
     if (peer != null) {
       leaderExit.onConnectionRefused(now(), peer);
     }
   }
 
   /// Reopens the stream to the leader by sending a `Learn` message, which asks the leader to
-  /// replicate to this node. The message is harmless, because a leader of any release ignores it if
-  /// it is already replicating to the node.
+  /// replicate to this node. The message is harmless, because a leader ignores it if it is already
+  /// replicating to the node.
   @Override
   public void reconnect(NodeId leader, long term) {
     send(leader, new RaftMessage.Learn(term, self));
@@ -752,15 +557,8 @@ final class GroupPart
     }
   }
 
-  private List<NodeId> nodesCalledAt(Address address) {
-    return calledAddresses.entrySet().stream()
-        .filter(each -> each.getValue().equals(address))
-        .map(Map.Entry::getKey)
-        .toList();
-  }
-
   private void disconnected(Address address) {
-    NodeId peer = byAddress.get(address);
+    NodeId peer = peers.at(address);
     if (replica != null && peer != null) {
       replica.disconnected(now(), peer);
     }
@@ -769,152 +567,20 @@ final class GroupPart
   @Override
   public void onMember(MemberEvent event) {
     if (config.group() != null) {
-      updateAddress(event.member());
+      peers.updateAddress(event.member());
     }
     if (eras != null) {
       eras.onMember(event);
     }
     switch (event.kind()) {
       case DIED, LEFT, RESTARTED -> {
-        outbox.forget(event.member().address());
-        toClient(new ClientInput.Lost(event.member().id()));
+        calls.onGone(event.member());
         if (replica != null) {
           replica.gone(now(), event.member().id());
         }
       }
-      case REAPED, REPLACED -> calledAddresses.remove(event.member().id());
+      case REAPED, REPLACED -> calls.onReaped(event.member().id());
       case JOINED, SUSPECTED, REFUTED, REVIVED, UPDATED -> {}
-    }
-  }
-
-  private void updateAddress(Member member) {
-    NodeId id = member.id();
-    boolean participates = member.state().participates();
-    Address previousAddress = participates ? byId.put(id, member.address()) : byId.remove(id);
-    if (previousAddress != null
-        && !(participates && previousAddress.equals(member.address()))
-        && byAddress.remove(previousAddress, id)) {
-      // Stale gossip about an earlier process may have displaced the one that runs there.
-      byId.forEach(
-          (other, address) -> {
-            if (address.equals(previousAddress)) {
-              byAddress.put(address, other);
-            }
-          });
-    }
-    // If two members have the same address, prefer the one that is alive. The suspected one is an
-    // earlier process at that address.
-    if (member.state() == MemberState.ALIVE) {
-      byAddress.put(member.address(), id);
-    } else if (participates) {
-      byAddress.putIfAbsent(member.address(), id);
-    }
-  }
-
-  /// Returns a node's last known address; null if another node now has that address, and would
-  /// receive the messages.
-  private @Nullable Address addressOf(NodeId id) {
-    Member member = swim.member(id);
-    if (member == null) {
-      return null;
-    }
-    NodeId occupant = byAddress.get(member.address());
-    return occupant == null || occupant.equals(id) ? member.address() : null;
-  }
-
-  /// Picks a member to contact in place of a node that has left or died, in round-robin order. This
-  /// is how a node finds the current voters after all the voters that it knew have been replaced.
-  /// Returns [NodeId#NONE] if `gone` is still a member, or if there is no other member.
-  private NodeId substituteFor(NodeId gone) {
-    if (byId.containsKey(gone)) {
-      return NodeId.NONE;
-    }
-    List<NodeId> others =
-        byId.keySet().stream()
-            .filter(id -> !id.equals(self) && !Flag.WITHOUT_REPLICA.marks(tagsOf(id)))
-            .toList();
-    return others.isEmpty()
-        ? NodeId.NONE
-        : others.get(Math.floorMod(substitutions++ / 2, others.size()));
-  }
-
-  // ----------------------------------------------------------------------------------- the client
-
-  /// Passes an input to the client. The relay sends its calls in the same way, so it gets replies
-  /// and losses too.
-  private void toClient(ClientInput input) {
-    if (relay != null && input instanceof ClientInput.Replied replied) {
-      relay.onReply(replied.call(), replied.from(), replied.reply());
-    } else if (relay != null && input instanceof ClientInput.Lost(NodeId node)) {
-      relay.onLost(node);
-    }
-    if (client != null) {
-      client.tell(input);
-    }
-  }
-
-  private void onCompleted(ClientEffect.Completed done) {
-    if (done.outcome() instanceof Outcome.Rejected it && it.code() == ErrorCode.OVERLOADED) {
-      onShed(1);
-    }
-    steps.effect(done, "Outlet.deliver");
-    loop.deliver(new Delivery.Completed(done.ticket(), explained(done.outcome())));
-  }
-
-  void withdraw(long ticket) {
-    if (client != null) {
-      client.withdraw(ticket);
-    }
-  }
-
-  /// Returns how many calls were refused as overload in the last minute.
-  long shedCalls() {
-    return shedCalls.at(now());
-  }
-
-  void onShed(int calls) {
-    shedCalls.add(now(), calls);
-  }
-
-  /// Replaces a timeout by its cause, if the node knows why it cannot reach the store. Every other
-  /// outcome is kept, because a remote replica can serve a call before the local replica opens.
-  private Outcome explained(Outcome outcome) {
-    if (!(outcome instanceof Outcome.Rejected rejected)) {
-      return outcome;
-    }
-    ErrorCode code = rejected.code();
-    boolean unreached = code == ErrorCode.TIMEOUT || code == ErrorCode.UNAVAILABLE;
-    if (upstream != null && unreached) {
-      return Outcome.failed(upstream.obstacle().or(rejected.refusal()));
-    }
-    return awaitsBootstrap() && (unreached || code == ErrorCode.OVERLOADED) ? refused() : outcome;
-  }
-
-  private void call(long call, NodeId to, ClientCall what) {
-    if (to.equals(NodeId.NONE) || to.equals(self) || (eras != null && eras.isSuperseded())) {
-      steps.effect(what, "GroupReplica.request");
-      toReplica(
-          new GroupRequest.Call(what),
-          answer -> toClient(new ClientInput.Replied(call, to, replyOf(answer))));
-      return;
-    }
-    Address address = addressOf(to);
-    NodeId other = substituteFor(to);
-    // If the target is gone, alternate between a substitute and the target itself, which may be
-    // back.
-    boolean useSubstitute = !other.equals(NodeId.NONE) && substitutions % 2 == 1;
-    if (address == null || useSubstitute) {
-      ClientReply unknown = new ClientReply.NotLeader("the node is not known", other);
-      toClient(new ClientInput.Replied(call, to, unknown));
-      return;
-    }
-    calledAddresses.put(to, address);
-    steps.effect(what, "Transport.sendStream");
-    int oversizeBytes =
-        outbox.send(
-            address, new ClientMessage.Call(call, config.settings().address(), what), group());
-    if (oversizeBytes > 0) {
-      toClient(new ClientInput.Replied(call, to, CallRelay.tooLarge(oversizeBytes)));
     }
   }
 
@@ -922,9 +588,7 @@ final class GroupPart
 
   @Override
   public long deadlineNanos() {
-    long local =
-        Math.min(
-            client == null ? Long.MAX_VALUE : client.deadlineNanos(), leaderExit.deadlineNanos());
+    long local = Math.min(calls.deadlineNanos(), leaderExit.deadlineNanos());
     return reopening == null ? local : Math.min(local, reopening.deadlineNanos());
   }
 
@@ -934,9 +598,7 @@ final class GroupPart
     if (reopening != null) {
       reopening.onWoken(now());
     }
-    if (client != null) {
-      client.onWoken();
-    }
+    calls.onWoken();
   }
 
   /// Called when the event loop has handled all waiting inputs, which ends its "turn". Proposes the
@@ -956,49 +618,32 @@ final class GroupPart
     reviewed = state;
     if (!state.voters().isEmpty()) {
       // The first voters may all be gone, with no member left to redirect the client.
-      toClient(new ClientInput.Nodes(state.voters()));
+      calls.toClient(new ClientInput.Nodes(state.voters()));
     }
     if (namedVoters != null) {
       namedVoters.review();
     }
   }
 
-  /// Sends the calls and replies that were buffered during this turn of the event loop.
-  void flush() {
-    outbox.onTurnEnded();
-  }
-
-  /// Begins to close the client's session. The node may leave once [#closed] is true.
-  void close() {
-    if (client != null) {
-      client.close();
-    }
-  }
-
-  /// Whether the session is closed, or the attempt has timed out.
-  boolean closed() {
-    return client == null || client.isClosed();
-  }
-
   // ------------------------------------------------------------------------ the replica's outputs
 
   @Override
   public void send(NodeId to, RaftMessage message) {
-    Address address = addressOf(to);
+    Address address = peers.addressOf(to);
     if (address != null) {
       steps.effect(message, "Transport.sendStream");
       stream(address, message);
     }
     boolean seeksLeader =
         message instanceof RaftMessage.PreVote || message instanceof RaftMessage.Learn;
-    Address other = seeksLeader ? byId.get(substituteFor(to)) : null;
+    Address other = seeksLeader ? peers.liveAddressOf(peers.substituteFor(to)) : null;
     if (other != null) {
       stream(other, new RaftMessage.Learn(message.term(), self));
     }
   }
 
   private void stream(Address to, RaftMessage message) {
-    outbox.flush(to); // Pending calls then share a socket write with this message.
+    calls.flush(to); // Pending calls then share a socket write with this message.
     router.stream(
         to,
         0,
@@ -1011,8 +656,7 @@ final class GroupPart
 
   @Override
   public Metadata tagsOf(NodeId node) {
-    Member member = swim.member(node);
-    return member == null ? Metadata.EMPTY : member.metadata();
+    return peers.tagsOf(node);
   }
 
   @Override
@@ -1034,7 +678,7 @@ final class GroupPart
       loop.deliver(new Delivery.LeaderChanged(role.role(), role.term(), role.leader()));
     }
     if (role.leader() != null) {
-      toClient(new ClientInput.Leader(role.leader()));
+      calls.toClient(new ClientInput.Leader(role.leader()));
     }
   }
 

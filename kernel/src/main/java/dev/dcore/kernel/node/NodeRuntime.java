@@ -161,7 +161,8 @@ public final class NodeRuntime implements Loop {
     this.group =
         new GroupPart(this, config, disk, ports.state(), swim, router, choices.of("raft"), steps);
     this.requests = requests(config.settings().address(), router);
-    routeRequests();
+    router.addStreams(
+        RequestMessages.TABLE, (frame, _, message) -> onRequest(frame.sender(), message));
     this.services =
         new Services(
             this,
@@ -203,15 +204,6 @@ public final class NodeRuntime implements Loop {
         queue::handle);
   }
 
-  private void routeRequests() {
-    router.add(
-        new FrameRouter.Family<>(
-            RequestMessages.TABLE,
-            _ -> false,
-            _ -> true,
-            (frame, _, message) -> onRequest(frame.sender(), message)));
-  }
-
   /// Takes one input and executes all effects that follow from it.
   ///
   /// @param now nanoseconds of a monotonic clock
@@ -236,13 +228,13 @@ public final class NodeRuntime implements Loop {
       case RuntimeInput.TurnEnded _ -> {
         group.onTurnEnded();
         services.onTurnEnded();
-        group.flush();
+        group.calls().flush();
         leaveIfReady();
         setAlarm();
       }
     }
     if (halted) {
-      group.flush(); // A halted node ignores TurnEnded, so send the pending replies now.
+      group.calls().flush(); // A halted node ignores TurnEnded, so send the pending replies now.
     }
   }
 
@@ -316,11 +308,12 @@ public final class NodeRuntime implements Loop {
         (_, to) ->
             to.accept(
                 new Pressure(
-                    (double) lateNanos.at(nowNanos) / RecentSum.WINDOW_NANOS, group.shedCalls())));
+                    (double) lateNanos.at(nowNanos) / RecentSum.WINDOW_NANOS,
+                    group.calls().shedCalls())));
     host.answer(
         Pressure.Shed.class,
         (shed, to) -> {
-          group.onShed(shed.calls());
+          group.calls().onShed(shed.calls());
           to.accept(true);
         });
     host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
@@ -344,7 +337,7 @@ public final class NodeRuntime implements Loop {
       case Command.Leave _ -> {
         if (started) {
           leaving = true;
-          group.close();
+          group.calls().close();
           resignations.resign();
           leaveIfReady();
         } else {
@@ -379,7 +372,7 @@ public final class NodeRuntime implements Loop {
       case Command.SendEvent send -> events.onSend(send);
       case Command.UseStore use -> group.onCommand(use);
       case Command.UseGroup(long ticket, var request)
-          when group.isShared() && GroupChanges.isChange(request) ->
+          when !group.hasPrivateStore() && GroupChanges.isChange(request) ->
           changes.submit(request, answer -> deliver(new Delivery.GroupAnswered(ticket, answer)));
       case Command.OfGroup ofGroup -> group.onCommand(ofGroup, false);
       case Command.Explain explain -> queue.handle(() -> explanations.onExplain(explain));
@@ -392,7 +385,7 @@ public final class NodeRuntime implements Loop {
       case CallControl.Prioritize(Command.OfGroup call) when !(call instanceof Command.UseGroup) ->
           group.onCommand(call, true);
       case CallControl.Prioritize(Command other) -> onCommand(other);
-      case CallControl.Withdraw(long ticket) -> group.withdraw(ticket);
+      case CallControl.Withdraw(long ticket) -> group.calls().withdraw(ticket);
     }
   }
 
@@ -401,7 +394,7 @@ public final class NodeRuntime implements Loop {
   }
 
   private void leaveIfReady() {
-    if (leaving && group.closed() && !resignations.resigning()) {
+    if (leaving && group.calls().closed() && !resignations.resigning()) {
       leaving = false;
       membership.toSwim(new SwimInput.Leave());
     }
@@ -444,7 +437,8 @@ public final class NodeRuntime implements Loop {
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
       services.startAll(nodeIdentity);
       services.ask(new VoterList.Watch(), this::onVoters);
-      services.ask(new Surroundings.Attach(group.surroundings(seeds, membership)), _ -> {});
+      services.ask(
+          new Surroundings.Attach(new NodeSurroundings(group, seeds, membership)), _ -> {});
       services.ask(new Era.Ask(), group::useEra);
       services.ask(
           new Founding.AskVoters(),

@@ -25,9 +25,9 @@
 /// ## One write
 ///
 /// `KeyValues.put` passes through `StoredKeyValues`, `GroupStore` and `ReplicaClient` in
-/// `node.store`, and reaches the node's loop as a `Command.Submit`. `GroupPart` hands it to
+/// `node.store`, and reaches the node's loop as a `Command.Submit`. `StoreCalls` hands it to
 /// [dev.dcore.kernel.store.Client], which numbers it within its session and sends it to the leader.
-/// There, `GroupPart` calls [GroupReplica#request]:
+/// There, `StoreCalls` passes it through `GroupPart` to [GroupReplica#request]:
 ///
 /// 1. [RequestServer#request] admits the call, and [GroupCallers#add] queues it.
 /// 2. At the end of the loop's turn, [GroupProposer#onTurnEnded] proposes the batch to Raft.
@@ -39,7 +39,7 @@
 /// 5. Once Raft commits the entry, [EntryApplier#applyBatch] applies it, and
 ///    [GroupCallers#onApplied] answers the caller.
 ///
-/// The reply returns to the client on the caller's node. `GroupPart` delivers the outcome as a
+/// The reply returns to the client on the caller's node. `StoreCalls` delivers the outcome as a
 /// `Delivery.Completed`, with which `ResponseRouter` completes the caller's future.
 /// `sim/paths/put.txt` shows a real trace of these steps.
 ///

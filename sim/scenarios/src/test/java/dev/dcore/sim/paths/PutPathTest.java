@@ -51,7 +51,7 @@ final class PutPathTest {
               #
               # On the way, to read along:
               #   the client numbers it        Client.onNew, Client.assignSequences, StoreClients.execute
-              #   the leader's replica         GroupPart.onCall, RequestServer.request, GroupCallers.add
+              #   the leader's replica         StoreCalls.onCall, RequestServer.request, GroupCallers.add
               #   at the end of the turn       GroupProposer.onTurnEnded, Raft.onProposal
               #   into the log                 Replication.append, GroupLog.append, Log.step
               #   to the followers meanwhile   Replication.replicate, GroupLog.send
@@ -59,7 +59,7 @@ final class PutPathTest {
               #                                GroupLog.onAcknowledged, GroupLog.release
               #   a majority has it            Replication.onAppended, Replication.maybeCommit
               #   it is applied                EntryApplier.applyBatch, GroupState.apply, KvMachine.apply
-              #   the answer                   GroupCallers.onApplied, GroupPart.reply
+              #   the answer                   GroupCallers.onApplied, StoreCalls.reply
               # After it: ResponseRouter completes the future that KvRoutes.put waits for. The
               # followers carry it out when the next message of their leader says how far that is.
               #
