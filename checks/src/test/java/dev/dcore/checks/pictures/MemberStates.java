@@ -65,9 +65,9 @@ final class MemberStates {
     svg.text("bold middle", 62, 118, JOINED.label());
     box("soft dashed", 700, 335, "not listed");
     svg.line("arrow", 712, 165, 712, 304);
-    label("end", 702, 228, REAPED, after(SwimConfig.DEFAULT.lifecycle().deadKeptNanos()));
+    label("end", 702, 228, REAPED, after(SwimConfig.DEFAULT.deadKeptNanos()));
     svg.line("arrow", 220, 346, 639, 346);
-    label("middle", 520, 312, REAPED, after(SwimConfig.DEFAULT.lifecycle().leftKeptNanos()));
+    label("middle", 520, 312, REAPED, after(SwimConfig.DEFAULT.leftKeptNanos()));
   }
 
   private static String after(long nanos) {

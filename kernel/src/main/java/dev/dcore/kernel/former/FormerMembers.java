@@ -7,8 +7,8 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
-import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.Swim;
+import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
@@ -89,7 +89,7 @@ public final class FormerMembers {
   private BooleanSupplier lacksLeader = () -> false;
   private long reviewAtNanos = Long.MAX_VALUE;
 
-  public FormerMembers(Host host, Swim swim, LifecycleConfig lifecycle, Followers followers) {
+  public FormerMembers(Host host, Swim swim, SwimConfig config, Followers followers) {
     this.host = host;
     this.swim = swim;
     this.followers = followers;
@@ -97,9 +97,8 @@ public final class FormerMembers {
     this.unseen = new Departures(host::nowNanos);
     this.relay = new Relay(host, departures, this::isGone);
     this.timer = host.timers(_ -> review());
-    this.listedNanosMax = Math.max(lifecycle.deadKeptNanos(), lifecycle.leftKeptNanos());
-    this.periodNanos =
-        Math.clamp(lifecycle.leftKeptNanos() / 8, SETTLE_NANOS / 2, PERIOD_NANOS_MAX);
+    this.listedNanosMax = Math.max(config.deadKeptNanos(), config.leftKeptNanos());
+    this.periodNanos = Math.clamp(config.leftKeptNanos() / 8, SETTLE_NANOS / 2, PERIOD_NANOS_MAX);
     host.serve(Relay.SUBJECT, (_, body, answer) -> answer.accept(onRelayed(body)));
     host.answer(WriteOff.class, (command, answer) -> answer.accept(writeOff(command)));
     host.answer(Fate.Ask.class, (ask, answer) -> answer.accept(fates(ask.names())));

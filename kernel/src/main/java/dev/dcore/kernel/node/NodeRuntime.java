@@ -176,9 +176,7 @@ public final class NodeRuntime implements Loop {
             disk,
             config,
             this::startIfLoaded);
-    this.former =
-        new FormerMembers(
-            services.host("former"), swim, config.swim().lifecycle(), new Followers());
+    this.former = new FormerMembers(services.host("former"), swim, config.swim(), new Followers());
     this.snapshotter = new MembersSnapshotter(this, disk, swim, former, this::onMembersLoaded);
     this.explanations = new Explanations(services.host("evidence"), swim, this);
     this.surveys = new Surveys(services.host("peers"), swim, this);

@@ -194,7 +194,7 @@ final class AntiEntropy {
     trackDigest(step);
     long unchangedNanos = step.nowNanos() - digestSinceNanos;
     return agreement() < AGREEMENT_MIN
-        && unchangedNanos >= CHURN_INTERVALS * config.reconciliation().intervalNanos();
+        && unchangedNanos >= CHURN_INTERVALS * config.reconcileNanos();
   }
 
   /// Sends a join request to the next seed, and schedules the retry. Once every seed has been tried
@@ -222,7 +222,7 @@ final class AntiEntropy {
         askToJoin(step, table.address(member));
       }
     }
-    step.timerIn(new SwimTimer.JoinRetry(), seeds.waitNanos(config.lifecycle().joinRetryNanos()));
+    step.timerIn(new SwimTimer.JoinRetry(), seeds.waitNanos(config.joinRetryNanos()));
   }
 
   /// Stops this node if it has been refused permanently, and returns whether it has.
@@ -245,7 +245,7 @@ final class AntiEntropy {
   void request(Step step, Address member) {
     pending.add(step.nowNanos(), member, PendingJoins.Cause.OPERATOR);
     sendJoin(step, member, true);
-    step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
+    step.timerIn(new SwimTimer.JoinRetry(), config.joinRetryNanos());
   }
 
   /// Resends each of the operator's join requests, until it is answered or its retries end.
@@ -253,7 +253,7 @@ final class AntiEntropy {
     pending.expire(step.nowNanos());
     pending.retried(step.nowNanos()).forEach(each -> sendJoin(step, each, true));
     if (!pending.requested().isEmpty()) {
-      step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
+      step.timerIn(new SwimTimer.JoinRetry(), config.joinRetryNanos());
     }
   }
 
@@ -316,9 +316,7 @@ final class AntiEntropy {
   void begin(Step step, boolean wasMember) {
     wasMemberAtStart = wasMember;
     startedNanos = step.nowNanos();
-    step.timerIn(
-        new SwimTimer.ReconnectRound(),
-        offset.between(1, config.reconciliation().reconnectNanos()));
+    step.timerIn(new SwimTimer.ReconnectRound(), offset.between(1, config.reconnectNanos()));
   }
 
   /// Admits or refuses a joining node. The welcome contains a sample of the members. It also
@@ -464,7 +462,7 @@ final class AntiEntropy {
   }
 
   private void armCatchUp(Step step) {
-    long intervalNanos = config.reconciliation().catchUpNanos();
+    long intervalNanos = config.catchUpNanos();
     step.timerIn(new SwimTimer.CatchUpRound(), offset.between(intervalNanos / 2, intervalNanos));
   }
 
@@ -493,7 +491,7 @@ final class AntiEntropy {
     if (slot == MemberTable.NONE || !isUp || step.nowNanos() < nextReconcileNanos) {
       return;
     }
-    long interval = config.reconciliation().intervalNanos();
+    long interval = config.reconcileNanos();
     // A rumor in flight also makes digests differ, but for less than an interval.
     boolean quiescent = view.rumors().isEmpty() && step.nowNanos() - differsSinceNanos >= interval;
     boolean overdue =
@@ -514,14 +512,14 @@ final class AntiEntropy {
         && self.phase() == Phase.UP
         && view.rumors().isEmpty()
         && step.nowNanos() >= nextReconcileNanos) {
-      nextReconcileNanos = step.nowNanos() + config.reconciliation().intervalNanos();
+      nextReconcileNanos = step.nowNanos() + config.reconcileNanos();
       open(step, table.address(slot), "restart", true);
     }
   }
 
   /// Contacts one random dead member, or one seed that is not a live member.
   void onReconnectRound(Step step) {
-    step.timerIn(new SwimTimer.ReconnectRound(), config.reconciliation().reconnectNanos());
+    step.timerIn(new SwimTimer.ReconnectRound(), config.reconnectNanos());
     if (self.phase() != Phase.JOINING) {
       pending.endFirstStart(_ -> true);
     }
@@ -569,8 +567,7 @@ final class AntiEntropy {
         }
       }
     }
-    if (latestNanos > targetDiedNanos + config.reconciliation().reconnectNanos()
-        && lost.contains(latest)) {
+    if (latestNanos > targetDiedNanos + config.reconnectNanos() && lost.contains(latest)) {
       reconnect(step, latest);
     }
   }
@@ -816,7 +813,7 @@ final class AntiEntropy {
     trackDigest(step);
     // When many nodes start at once, two incomplete views can match. So end the catch-up only if
     // the local view has also been unchanged for a whole interval.
-    if (step.nowNanos() - digestSinceNanos >= config.reconciliation().intervalNanos()) {
+    if (step.nowNanos() - digestSinceNanos >= config.reconcileNanos()) {
       catchUpsLeft = 0;
     }
   }

@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: a node reports nothing if it was paused during the pings or its [LocalHealth] is
 /// poor, because the fault may be its own.
 final class GrayFailureDetector {
+  /// The number of follow-up pings after a direct ping has timed out.
+  private static final int FOLLOW_UPS = 4;
+
+  /// How many of them must fail to cause a [GrayReport].
+  private static final int FAILURES_MIN = 3;
+
   /// Maximum number of concurrent [Trial]s. More simultaneous failures indicate a partition or a
   /// local fault, not a gray failure.
   private static final int TRIALS_MAX = 16;
@@ -60,7 +66,8 @@ final class GrayFailureDetector {
 
   /// Starts a trial, because the probe's direct ping timed out.
   void begin(Step step, Prober.Probe probe) {
-    boolean mayStart = config.doubt().pings() > 0 && trials.size() < TRIALS_MAX;
+    boolean mayStart =
+        config.awareness() == SwimConfig.Awareness.FULL && trials.size() < TRIALS_MAX;
     if (mayStart && trial(probe.target) == null) {
       Trial trial = new Trial(probe.target, pauses.pausedNanos());
       trials.add(trial);
@@ -74,12 +81,12 @@ final class GrayFailureDetector {
     if (trial == null) {
       return;
     }
-    if (trial.sent < config.doubt().pings() && trial.pausedNanosAtStart == pauses.pausedNanos()) {
+    if (trial.sent < FOLLOW_UPS && trial.pausedNanosAtStart == pauses.pausedNanos()) {
       ping(step, trial);
       return;
     }
     trials.remove(trial);
-    boolean failed = trial.unanswered.size() >= config.doubt().failures();
+    boolean failed = trial.unanswered.size() >= FAILURES_MIN;
     boolean healthy =
         health.score() <= SCORE_MAX && trial.pausedNanosAtStart == pauses.pausedNanos();
     if (failed && healthy) {
@@ -106,7 +113,7 @@ final class GrayFailureDetector {
     trial.unanswered.add(sequence);
     step.datagram(
         view.table().address(slot), pings.ping(sequence, Pings.shortened(trial.target), slot));
-    step.timerIn(new SwimTimer.FollowUp(trial.target), config.doubt().spacingNanos());
+    step.timerIn(new SwimTimer.FollowUp(trial.target), config.followUpNanos());
   }
 
   private @Nullable Trial trial(NodeId target) {

@@ -113,7 +113,7 @@ final class PingResponder {
       return;
     }
     step.datagram(table.address(memberSlot), pings.ping(ownSequence, target, memberSlot));
-    if (config.health().nacks()) {
+    if (config.nacks()) {
       step.timerIn(
           new SwimTimer.RelayTimeout(ownSequence),
           (long) (NACK_TIMEOUT_FRACTION * config.probe().indirectNanos()));
@@ -132,7 +132,7 @@ final class PingResponder {
     if (ack.target() == 0 && pending.target() == Pings.shortened(sender)) {
       relayed.remove(ack.sequence());
       step.datagram(pending.requester(), Pings.relayed(pending.sequence(), pending.target()));
-      if (config.health().nacks()) {
+      if (config.nacks()) {
         step.cancel(new SwimTimer.RelayTimeout(ack.sequence()));
       }
     }

@@ -227,7 +227,7 @@ final class Prober {
     }
     Invariant.check(probe.escalated, "a probe fails only after its indirect pings");
     probes.remove(probe);
-    if (config.health().nacks() && probe.relaysAsked > 0) {
+    if (config.nacks() && probe.relaysAsked > 0) {
       health.onProbeFailed(Math.max(0, probe.relaysAsked - probe.nacks));
     } else {
       // No nacks were expected, so it is unknown whether this node or the target is at fault.

@@ -133,11 +133,11 @@ final class Reaper {
   }
 
   /// Reaps the members that have been gone for the configured time.
-  void reap(Step step, LifecycleConfig lifecycle) {
+  void reap(Step step, SwimConfig config) {
     for (int slot = 0; slot < table.slots(); slot++) {
       if (table.has(slot) && !table.participates(slot)) {
         boolean left = table.state(slot) == MemberState.LEFT;
-        long retentionNanos = left ? lifecycle.leftKeptNanos() : lifecycle.deadKeptNanos();
+        long retentionNanos = left ? config.leftKeptNanos() : config.deadKeptNanos();
         if (step.nowNanos() - table.sinceNanos(slot) >= retentionNanos) {
           reapMember(step, slot);
         }

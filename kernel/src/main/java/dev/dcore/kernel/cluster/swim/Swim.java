@@ -138,8 +138,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
                 false,
                 settings.protocol(),
                 settings.coordinator()));
-    this.health = new LocalHealth(config.health().scoreMax());
-    this.pauses = new PauseDetector(config.health().stallNanos(), config.health().silenceNanos());
+    this.health = new LocalHealth(config.healthScoreMax());
+    this.pauses = new PauseDetector(config.stallNanos(), config.silenceNanos());
     this.view = new View(config, self, choices, decoder, health, pauses);
     Pings pings = new Pings(config, view, paths, choices);
     this.grayFailures = new GrayFailureDetector(config, view, pings, health, pauses);
@@ -500,7 +500,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       }
       case SwimTimer.JoinRetry _ -> onJoinRetry(step);
       case SwimTimer.ReapRound _ -> {
-        view.reaper().reap(step, config.lifecycle());
+        view.reaper().reap(step, config);
         step.timerIn(new SwimTimer.ReapRound(), REAP_PERIOD_NANOS);
       }
       case SwimTimer.JoinAlone _ -> onJoinAlone(step);
@@ -583,7 +583,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     }
     view.rumors().add(leaveClaim);
     gossiper.spread(step);
-    step.timerIn(new SwimTimer.LeaveLinger(), config.lifecycle().leaveLingerNanos());
+    step.timerIn(new SwimTimer.LeaveLinger(), config.leaveLingerNanos());
   }
 
   private boolean isLeavingOrDown() {

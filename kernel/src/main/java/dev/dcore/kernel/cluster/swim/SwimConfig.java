@@ -6,19 +6,28 @@ import java.time.Duration;
 /// The configuration of the SWIM membership protocol. The defaults suit a single data centre. All
 /// members of a cluster use the same configuration.
 ///
-/// @param doubt the settings for detecting gray failures, in which a member answers only some
-///   peers, or only intermittently
-/// @param reconciliation the settings for anti-entropy, which repairs differences between member
-///   lists
+/// @param deadKeptNanos how long a dead member stays listed and gets reconnection attempts
+/// @param leftKeptNanos how long a member that has left stays listed
+/// @param speedup the divisor of the intervals that are not settings, such as [#reconnectNanos]
 @Internal
 public record SwimConfig(
     ProbeConfig probe,
-    HealthConfig health,
     SuspicionConfig suspicion,
-    DoubtConfig doubt,
     GossipConfig gossip,
-    ReconciliationConfig reconciliation,
-    LifecycleConfig lifecycle) {
+    Awareness awareness,
+    long deadKeptNanos,
+    long leftKeptNanos,
+    int speedup) {
+  /// What a node does to tell its own faults, and those of single links, from a member's failure.
+  public enum Awareness {
+    /// Nothing, as in plain SWIM.
+    NONE,
+    /// Lifeguard's local health awareness: a [LocalHealth] score, and negative acknowledgements.
+    LIFEGUARD,
+    /// Also runs the [PauseDetector] and the [GrayFailureDetector].
+    FULL
+  }
+
   public static final SwimConfig DEFAULT =
       new SwimConfig(
           new ProbeConfig(
@@ -29,11 +38,6 @@ public record SwimConfig(
               /* stream= */ true,
               /* scheduled= */ true,
               /* hints= */ true),
-          new HealthConfig(
-              /* scoreMax= */ 7,
-              /* nacks= */ true,
-              /* stallNanos= */ millis(50),
-              /* silenceNanos= */ millis(1_500)),
           new SuspicionConfig(
               /* multiplier= */ 0.7,
               /* minPeriods= */ 2,
@@ -43,45 +47,20 @@ public record SwimConfig(
               /* buddy= */ true,
               /* skeptical= */ true,
               /* roundNanos= */ millis(100)),
-          new DoubtConfig(/* pings= */ 4, /* failures= */ 3, /* spacingNanos= */ millis(400)),
           new GossipConfig(
               /* periodNanos= */ millis(100), /* fanout= */ 3, /* transmitMultiplier= */ 4),
-          new ReconciliationConfig(
-              /* intervalNanos= */ millis(1_000),
-              /* catchUpNanos= */ millis(500),
-              /* reconnectNanos= */ millis(10_000)),
-          new LifecycleConfig(
-              /* joinRetryNanos= */ millis(1_000),
-              /* leaveLingerNanos= */ millis(1_000),
-              /* deadKeptNanos= */ Duration.ofHours(72).toNanos(),
-              /* leftKeptNanos= */ Duration.ofHours(24).toNanos()));
+          Awareness.FULL,
+          /* deadKeptNanos= */ Duration.ofHours(72).toNanos(),
+          /* leftKeptNanos= */ Duration.ofHours(24).toNanos(),
+          /* speedup= */ 1);
 
-  /// SWIM as published (Das, Gupta and Motivala, DSN 2002), as a baseline for comparisons:
-  /// randomized round robin, a fixed suspicion timeout, and no local health. The timeouts, gossip
-  /// bursts and minimum number of transmissions are those of [#DEFAULT], so this baseline performs
-  /// somewhat better than the paper's protocol would.
-  public static final SwimConfig PLAIN_SWIM =
-      DEFAULT
-          .with(new ProbeConfig(millis(1_000), millis(300), millis(150), 3, false, false, false))
-          .with(HealthConfig.OFF)
-          .with(SuspicionConfig.fixed(1))
-          .with(DoubtConfig.OFF);
-
-  /// The `DefaultLANConfig` of HashiCorp's memberlist (config.go of v0.5), as a baseline for
-  /// comparisons: ProbeInterval 1 s, ProbeTimeout 500 ms with the verdict at the end of the
-  /// interval, IndirectChecks 3, TCP pings, SuspicionMult 4, SuspicionMaxTimeoutMult 6, two
-  /// confirmations, AwarenessMaxMultiplier 8, GossipInterval 200 ms, GossipNodes 3, RetransmitMult
-  /// 4.
-  ///
-  /// Two differences work in this baseline's favour: it has the gossip bursts of [#DEFAULT], and it
-  /// reconciles member lists as soon as their hashes differ, instead of by a push/pull every 30 s.
-  public static final SwimConfig MEMBERLIST_LAN =
-      DEFAULT
-          .with(new ProbeConfig(millis(1_000), millis(500), millis(500), 3, true, false, false))
-          .with(new HealthConfig(7, true, Long.MAX_VALUE, Long.MAX_VALUE))
-          .with(new SuspicionConfig(4, 0, 6, 2, 0, true, false, millis(100)))
-          .with(DoubtConfig.OFF)
-          .with(new GossipConfig(millis(200), 3, 4));
+  /// @throws IllegalArgumentException if a component is not positive
+  public SwimConfig {
+    if (deadKeptNanos <= 0 || leftKeptNanos <= 0 || speedup <= 0) {
+      throw new IllegalArgumentException(
+          "deadKeptNanos, leftKeptNanos and speedup must be positive");
+    }
+  }
 
   /// Returns the minimum suspicion timeout.
   ///
@@ -90,32 +69,81 @@ public record SwimConfig(
     return Suspicion.minNanos(suspicion, members, probe.periodNanos());
   }
 
-  public SwimConfig with(ProbeConfig other) {
-    return new SwimConfig(other, health, suspicion, doubt, gossip, reconciliation, lifecycle);
+  /// Returns the interval between attempts to contact a dead member or a missing seed.
+  public long reconnectNanos() {
+    return millis(10_000) / speedup;
   }
 
-  public SwimConfig with(HealthConfig other) {
-    return new SwimConfig(probe, other, suspicion, doubt, gossip, reconciliation, lifecycle);
+  /// Returns how long the hashes of two member lists must differ before a node assumes that gossip
+  /// has missed an update, and reconciles them. It is also the minimum time between two such
+  /// reconciliations.
+  public long reconcileNanos() {
+    return millis(1_000) / speedup;
+  }
+
+  /// Returns the interval between a new member's reconciliations, until it has caught up.
+  long catchUpNanos() {
+    return millis(500) / speedup;
+  }
+
+  /// Returns the interval between join attempts; the first attempts are faster.
+  long joinRetryNanos() {
+    return millis(1_000) / speedup;
+  }
+
+  /// Returns the longest time that a leaving node gossips its departure.
+  long leaveLingerNanos() {
+    return millis(1_000) / speedup;
+  }
+
+  /// Returns the interval between the follow-up pings of the [GrayFailureDetector].
+  long followUpNanos() {
+    return millis(400) / speedup;
+  }
+
+  /// Returns the highest [LocalHealth] score.
+  int healthScoreMax() {
+    return awareness == Awareness.NONE ? 0 : 7;
+  }
+
+  /// Returns whether a node that pings a target on another's behalf sends a negative
+  /// acknowledgement if the target does not answer.
+  boolean nacks() {
+    return awareness != Awareness.NONE;
+  }
+
+  /// Returns how late a timer must fire for the node to conclude that it was paused.
+  long stallNanos() {
+    return awareness == Awareness.FULL ? millis(50) / speedup : Long.MAX_VALUE;
+  }
+
+  /// Returns how long a node must hear from no member before it considers itself isolated, and
+  /// extends its suspicion timeouts.
+  long silenceNanos() {
+    return awareness == Awareness.FULL ? millis(1_500) / speedup : Long.MAX_VALUE;
+  }
+
+  public SwimConfig with(ProbeConfig other) {
+    return new SwimConfig(
+        other, suspicion, gossip, awareness, deadKeptNanos, leftKeptNanos, speedup);
   }
 
   public SwimConfig with(SuspicionConfig other) {
-    return new SwimConfig(probe, health, other, doubt, gossip, reconciliation, lifecycle);
-  }
-
-  public SwimConfig with(DoubtConfig other) {
-    return new SwimConfig(probe, health, suspicion, other, gossip, reconciliation, lifecycle);
+    return new SwimConfig(probe, other, gossip, awareness, deadKeptNanos, leftKeptNanos, speedup);
   }
 
   public SwimConfig with(GossipConfig other) {
-    return new SwimConfig(probe, health, suspicion, doubt, other, reconciliation, lifecycle);
+    return new SwimConfig(
+        probe, suspicion, other, awareness, deadKeptNanos, leftKeptNanos, speedup);
   }
 
-  public SwimConfig with(ReconciliationConfig other) {
-    return new SwimConfig(probe, health, suspicion, doubt, gossip, other, lifecycle);
+  public SwimConfig with(Awareness other) {
+    return new SwimConfig(probe, suspicion, gossip, other, deadKeptNanos, leftKeptNanos, speedup);
   }
 
-  public SwimConfig with(LifecycleConfig other) {
-    return new SwimConfig(probe, health, suspicion, doubt, gossip, reconciliation, other);
+  /// Returns a copy that lists dead and departed members for these times.
+  public SwimConfig keepingGoneMembers(long deadNanos, long leftNanos) {
+    return new SwimConfig(probe, suspicion, gossip, awareness, deadNanos, leftNanos, speedup);
   }
 
   /// Returns this configuration with its intervals and timeouts divided by `factor`. Suspicions
@@ -123,12 +151,12 @@ public record SwimConfig(
   public SwimConfig faster(int factor) {
     return new SwimConfig(
         probe.faster(factor),
-        health.faster(factor),
         suspicion.faster(factor),
-        doubt.faster(factor),
         gossip.faster(factor),
-        reconciliation.faster(factor),
-        lifecycle.faster(factor));
+        awareness,
+        deadKeptNanos,
+        leftKeptNanos,
+        speedup * factor);
   }
 
   private static long millis(long millis) {

@@ -66,9 +66,8 @@ public final class Claims {
   /// Returns the view of a node that knows no other members yet.
   static View view(Self self, Choices choices) {
     SwimConfig config = SwimConfig.DEFAULT;
-    LocalHealth health = new LocalHealth(config.health().scoreMax());
-    PauseDetector pauses =
-        new PauseDetector(config.health().stallNanos(), config.health().silenceNanos());
+    LocalHealth health = new LocalHealth(config.healthScoreMax());
+    PauseDetector pauses = new PauseDetector(config.stallNanos(), config.silenceNanos());
     return new View(config, self, choices, DecodedClaim.Decoder.UNSHARED, health, pauses);
   }
 

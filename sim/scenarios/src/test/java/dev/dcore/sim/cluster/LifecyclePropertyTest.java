@@ -10,7 +10,6 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.swim.Evidence;
-import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
@@ -525,12 +524,9 @@ final class LifecyclePropertyTest {
   @Seeds(8)
   void theDeadAndTheLeftAreForgottenByAllAndComeBackAsNew(long seed) {
     World world = new World(seed);
-    LifecycleConfig shortMemory =
-        new LifecycleConfig(
-            1_000_000_000L,
-            1_000_000_000L,
-            Duration.ofMinutes(10).toNanos(),
-            Duration.ofMinutes(5).toNanos());
+    SwimConfig shortMemory =
+        SwimConfig.DEFAULT.keepingGoneMembers(
+            Duration.ofMinutes(10).toNanos(), Duration.ofMinutes(5).toNanos());
     List<SimProcess> nodes = new ArrayList<>();
     for (int i = 1; i <= 6; i++) {
       Swim.Settings settings =
@@ -539,9 +535,7 @@ final class LifecyclePropertyTest {
               Simulation.address("n" + i),
               Metadata.EMPTY,
               List.of(Simulation.address("n1")));
-      nodes.add(
-          world.simulation.add(
-              new NodeConfig("test", SwimConfig.DEFAULT.with(shortMemory), settings)));
+      nodes.add(world.simulation.add(new NodeConfig("test", shortMemory, settings)));
     }
     world.startAll(5);
     world.pass(20);

@@ -44,7 +44,7 @@ final class DamagedReplicaTest {
 
   /// The interval at which nodes retry a dead member. The first node is the only seed, so if it
   /// loses its member list, it has to wait for the other nodes to contact it.
-  private static final long RECONNECT_NANOS = SwimConfig.DEFAULT.reconciliation().reconnectNanos();
+  private static final long RECONNECT_NANOS = SwimConfig.DEFAULT.reconnectNanos();
 
   @Seeds(SEEDS)
   void damagedReplicaRecovers(long seed) {

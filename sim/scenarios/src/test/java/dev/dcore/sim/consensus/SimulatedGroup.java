@@ -1,6 +1,5 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Role;
@@ -164,7 +163,7 @@ final class SimulatedGroup implements Observer {
   /// Shortens how long the members that are added from now on list one that is gone.
   void listGoneMembersFor(Duration time) {
     long nanos = time.toNanos();
-    swim = swim.with(new LifecycleConfig(1_000_000_000, 1_000_000_000, nanos, nanos));
+    swim = swim.keepingGoneMembers(nanos, nanos);
   }
 
   private void add(int number, GroupConfig group) {

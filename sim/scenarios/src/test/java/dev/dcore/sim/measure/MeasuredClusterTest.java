@@ -68,7 +68,7 @@ final class MeasuredClusterTest {
     cluster.simulation().runFor(MINUTE);
 
     for (UpdateSpread.Sample sample : new UpdateSpread(cluster).run(40)) {
-      boolean inTime = sample.allKnowNanos() < SwimConfig.DEFAULT.reconciliation().intervalNanos();
+      boolean inTime = sample.allKnowNanos() < SwimConfig.DEFAULT.reconcileNanos();
       assertTrue(!inTime || sample.reconciled() == 0, sample.toString());
     }
   }

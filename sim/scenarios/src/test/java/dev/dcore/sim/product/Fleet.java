@@ -6,7 +6,6 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.identity.NodeId;
@@ -214,9 +213,7 @@ final class Fleet {
             .electionTimeout(Duration.ofSeconds(voters > 1 ? 2 : 10)) // Heartbeats cost CPU time.
             .history(Year.HISTORY)
             .stopTimeout(Deployment.STOP_TIMEOUT)
-            .swim(
-                SwimConfig.DEFAULT.with(
-                    new LifecycleConfig(1_000_000_000, 1_000_000_000, listedNanos, listedNanos)));
+            .swim(SwimConfig.DEFAULT.keepingGoneMembers(listedNanos, listedNanos));
     running().forEach(each -> node.seeds(each.node().address().toString()));
     Incarnation incarnation = new Incarnation(member, ++starts);
     if (role == Role.AGENT) {

@@ -9,7 +9,6 @@ import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Temporary;
-import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
@@ -49,8 +48,7 @@ class WriteOffTest {
   private static final Duration GRACE = Duration.ofSeconds(30);
   private static final Duration LISTED = Duration.ofMinutes(2);
   private static final SwimConfig SCALED =
-      SwimConfig.DEFAULT.with(
-          new LifecycleConfig(1_000_000_000, 1_000_000_000, LISTED.toNanos(), LISTED.toNanos()));
+      SwimConfig.DEFAULT.keepingGoneMembers(LISTED.toNanos(), LISTED.toNanos());
 
   private record Order(int number) {}
 
