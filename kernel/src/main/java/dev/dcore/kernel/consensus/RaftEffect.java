@@ -56,44 +56,9 @@ public sealed interface RaftEffect {
 
   /// The outcome of a configuration change.
   ///
-  /// @param failure an empty string on success. Otherwise the field holds an error code and a
-  ///   message, packed into one string: `failure()` returns the message, and [#refusal] returns
-  ///   both
-  record Reconfigured(Object ticket, String failure) implements Answer {
-    Reconfigured(Object ticket, Refusal refusal) {
-      this(ticket, refusal.packed());
-    }
-
-    /// Returns the failure together with its error code. After [ErrorCode#UNAVAILABLE], a retry may
-    /// succeed once a leader is established. After [ErrorCode#INDETERMINATE], the next leader may
-    /// still complete the change.
-    public Refusal refusal() {
-      return Refusal.unpack(failure);
-    }
-
-    // Returns only the error message, without the error code that is packed into the same field.
-    @Override
-    public String failure() {
-      return refusal().sentence();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Reconfigured that
-          && ticket.equals(that.ticket)
-          && failure().equals(that.failure());
-    }
-
-    @Override
-    public int hashCode() {
-      return failure().hashCode();
-    }
-
-    @Override
-    public String toString() {
-      return "Reconfigured[ticket=" + ticket + ", failure=" + failure() + "]";
-    }
-  }
+  /// @param refusal [Refusal#NONE] on success. After `UNAVAILABLE`, a retry may succeed once a
+  ///   leader is established. After `INDETERMINATE`, the next leader may still complete the change
+  record Reconfigured(Object ticket, Refusal refusal) implements Answer {}
 
   /// This node's role or its leader has changed. After a loss of leadership, the outcome of
   /// accepted but unapplied proposals is unknown.

@@ -50,9 +50,9 @@ public sealed interface RequestMessage {
 
   /// The response to the [Request] with the same id.
   ///
-  /// @param accepted whether the request succeeded. If so, `body` is the result; otherwise `reason`
-  ///   is the error
-  record Reply(long id, boolean accepted, byte[] body, String reason) implements RequestMessage {
+  /// @param accepted whether the request succeeded. If so, `body` is the result; otherwise
+  ///   `refusal` is the error
+  record Reply(long id, boolean accepted, byte[] body, Refusal refusal) implements RequestMessage {
     private static final int REASON_MAX = 256;
 
     /// @throws IllegalArgumentException if the body is too large
@@ -60,28 +60,8 @@ public sealed interface RequestMessage {
       if (body.length > BODY_BYTES_MAX) {
         throw new IllegalArgumentException("the body of a reply can have at most 2 MiB");
       }
-      // The `reason` field packs an error code and a message into one string. Truncate only the
-      // message.
-      Refusal why = Refusal.unpack(reason);
-      int length = Math.min(why.sentence().length(), REASON_MAX);
-      reason = new Refusal(why.code(), why.sentence().substring(0, length)).packed();
-    }
-
-    /// Returns the reason together with its code.
-    public Refusal refusal() {
-      return Refusal.unpack(reason);
-    }
-
-    // Returns the error message without its code.
-    @Override
-    public String reason() {
-      return refusal().sentence();
-    }
-
-    @Override
-    public String toString() {
-      return "Reply[id=%d, accepted=%b, body=%d bytes, reason=%s]"
-          .formatted(id, accepted, body.length, reason());
+      int length = Math.min(refusal.sentence().length(), REASON_MAX);
+      refusal = new Refusal(refusal.code(), refusal.sentence().substring(0, length));
     }
   }
 }

@@ -30,7 +30,7 @@ public final class RequestMessages {
           .number(1, RequestMessage.Reply::id)
           .flag(2, RequestMessage.Reply::accepted)
           .bytes(3, RequestMessage.Reply::body)
-          .text(4, RequestMessage.Reply::reason)
+          .text(4, reply -> reply.refusal().sentence())
           .number(5, reply -> reply.refusal().number())
           .build(
               in ->
@@ -38,7 +38,7 @@ public final class RequestMessages {
                       in.number(1),
                       in.flag(2),
                       in.bytes(3),
-                      Refusal.received(in.number(5), in.text(4)).packed()));
+                      Refusal.received(in.number(5), in.text(4))));
 
   private static final RecordCodec<RequestMessage.Notice> NOTICE =
       RecordCodec.<RequestMessage.Notice>of("notice")

@@ -244,7 +244,7 @@ final class Requests implements Part {
 
   private static RequestMessage.Reply replyOf(long id, Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Ok(byte[] body) -> new RequestMessage.Reply(id, true, body, "");
+      case Outcome.Ok(byte[] body) -> new RequestMessage.Reply(id, true, body, Refusal.NONE);
       case Outcome.Rejected rejected -> failure(id, rejected.refusal());
       case Outcome.Indeterminate(String reason) ->
           failure(id, new Refusal(ErrorCode.INDETERMINATE, reason));
@@ -252,6 +252,6 @@ final class Requests implements Part {
   }
 
   private static RequestMessage.Reply failure(long id, Refusal why) {
-    return new RequestMessage.Reply(id, false, new byte[0], why.packed());
+    return new RequestMessage.Reply(id, false, new byte[0], why);
   }
 }

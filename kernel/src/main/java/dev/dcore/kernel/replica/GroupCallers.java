@@ -515,14 +515,14 @@ final class GroupCallers {
   private GroupAnswer answerOf(RaftEffect.Reconfigured ended) {
     ErrorCode code = ended.refusal().code();
     if (code == ErrorCode.UNAVAILABLE) {
-      return new GroupAnswer.Replied(notLeader(ended.failure(), null));
+      return new GroupAnswer.Replied(notLeader(ended.refusal().sentence(), null));
     }
     if (code.indeterminate()) {
-      return new GroupAnswer.Replied(new ClientReply.Indeterminate(ended.failure()));
+      return new GroupAnswer.Replied(new ClientReply.Indeterminate(ended.refusal().sentence()));
     }
-    return ended.failure().isEmpty()
+    return ended.refusal().isEmpty()
         ? new GroupAnswer.Done()
-        : GroupAnswer.rejected(code, ended.failure());
+        : GroupAnswer.rejected(code, ended.refusal().sentence());
   }
 
   private ClientReply notLeader(String reason, @Nullable NodeId leader) {

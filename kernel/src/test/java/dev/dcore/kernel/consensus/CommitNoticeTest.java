@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
@@ -150,7 +151,7 @@ final class CommitNoticeTest {
 
     step(new RaftInput.Received(OTHER, new RaftMessage.Appended(TERM, 3)));
 
-    assertTrue(effects.contains(new RaftEffect.Reconfigured("voters", "")));
+    assertTrue(effects.contains(new RaftEffect.Reconfigured("voters", Refusal.NONE)));
     assertEquals(
         new RaftMessage.Append(TERM, 2, TERM, 3, List.of(raft.entry(3))), sentTo(THIRD).getFirst());
   }

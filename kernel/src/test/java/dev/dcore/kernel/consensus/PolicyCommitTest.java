@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class PolicyCommitTest {
     step(new RaftInput.SetPolicy("none", QuorumPolicy.NONE, false));
     written();
 
-    assertTrue(effects.contains(new RaftEffect.Reconfigured("none", "")));
+    assertTrue(effects.contains(new RaftEffect.Reconfigured("none", Refusal.NONE)));
     assertEquals(index, raft.status().commit());
   }
 

@@ -69,7 +69,7 @@ class RefusalTest {
   }
 
   private static RequestMessage.Reply reply(Refusal why) {
-    return new RequestMessage.Reply(1, false, new byte[0], why.packed());
+    return new RequestMessage.Reply(1, false, new byte[0], why);
   }
 
   private static <M> M overTheWire(MessageTable<M> table, M message) throws MalformedFrame {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
@@ -54,7 +55,7 @@ class RequestsTest {
   }
 
   private static RequestMessage reply(boolean accepted) {
-    return new RequestMessage.Reply(1, accepted, BODY, "no");
+    return new RequestMessage.Reply(1, accepted, BODY, Refusal.received(0, "no"));
   }
 
   @Test
@@ -164,7 +165,7 @@ class RequestsTest {
     assertTrue(served.id() == 5 && served.accepted());
     assertArrayEquals(BODY, served.body());
     RequestMessage.Reply refused = (RequestMessage.Reply) node.sent.getLast();
-    assertTrue(refused.id() == 6 && refused.reason().contains("unknown"));
+    assertTrue(refused.id() == 6 && refused.refusal().sentence().contains("unknown"));
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.dcore.kernel.cluster.swim.SwimMessages;
 import dev.dcore.kernel.cluster.topology.Coordinate;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.cluster.topology.TopologyMessages;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.ClusterIds;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.Metadata;
@@ -195,7 +196,7 @@ public final class Samples {
         Sample.of(
             "reply",
             new Shape("reply", Map.of()),
-            new RequestMessage.Reply(9, true, new byte[] {4, 5}, "because"),
+            new RequestMessage.Reply(9, true, new byte[] {4, 5}, Refusal.received(0, "because")),
             RequestMessages.TABLE),
         Sample.of(
             "notice",
