@@ -29,7 +29,6 @@ import dev.dcore.kernel.node.NodeRuntime;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateFailed;
-import dev.dcore.kernel.pressure.CallControl;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -328,22 +327,24 @@ public final class NodeLoop implements AutoCloseable {
   /// @return false if the node has stopped, or if [#COMMANDS_MAX] commands are waiting and this one
   ///   has no priority
   public boolean submit(Command command) {
-    return Upkeep.hasPriority()
-        ? consult(new RuntimeInput.Consulted(0, new CallControl.Prioritize(command), _ -> {}))
-        : queue(new RuntimeInput.Asked(command));
+    return queue(
+        new RuntimeInput.Asked(Upkeep.hasPriority() ? new Command.Prioritize(command) : command));
   }
 
   /// Queues a request to one of the node's services.
   ///
   /// @return false if the request is rejected, for the same reasons as in [#submit]
   public boolean consult(RuntimeInput.Consulted question) {
-    return Upkeep.hasPriority()
-        ? !isStopped() && thread.later(() -> step(question))
-        : queue(question);
+    return queue(question);
   }
 
   private boolean queue(RuntimeInput input) {
-    return !isStopped() && commands.size() < COMMANDS_MAX && commands.add(input);
+    if (isStopped()) {
+      return false;
+    }
+    return Upkeep.hasPriority()
+        ? thread.later(() -> step(input))
+        : commands.size() < COMMANDS_MAX && commands.add(input);
   }
 
   /// Whether the node has permanently stopped accepting commands.

@@ -27,7 +27,6 @@ import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.overload.RecentSum;
 import dev.dcore.kernel.persistence.SharedDisk;
-import dev.dcore.kernel.pressure.CallControl;
 import dev.dcore.kernel.pressure.Pressure;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
@@ -221,7 +220,6 @@ public final class NodeRuntime implements Loop {
       case RuntimeInput.Network(TransportEvent event) -> onNetwork(event);
       case RuntimeInput.Storage(var event) -> disk.completed(now, event);
       case RuntimeInput.Asked(Command command) -> onCommand(command);
-      case RuntimeInput.Consulted(long _, CallControl control, var _) -> onControl(control);
       case RuntimeInput.Consulted consulted -> services.onConsulted(consulted);
       case RuntimeInput.TurnEnded _ -> {
         group.onTurnEnded();
@@ -373,17 +371,12 @@ public final class NodeRuntime implements Loop {
           when !group.hasPrivateStore() && GroupChanges.isChange(request) ->
           changes.submit(request, answer -> deliver(new Delivery.GroupAnswered(ticket, answer)));
       case Command.OfGroup ofGroup -> group.onCommand(ofGroup, false);
+      case Command.Prioritize(Command.OfGroup call) when !(call instanceof Command.UseGroup) ->
+          group.onCommand(call, true);
+      case Command.Prioritize(Command other) -> onCommand(other);
+      case Command.Withdraw(long ticket) -> group.calls().withdraw(ticket);
       case Command.Explain explain -> queue.handle(() -> explanations.onExplain(explain));
       case Command.Survey survey -> queue.handle(() -> surveys.onSurvey(survey));
-    }
-  }
-
-  private void onControl(CallControl control) {
-    switch (control) {
-      case CallControl.Prioritize(Command.OfGroup call) when !(call instanceof Command.UseGroup) ->
-          group.onCommand(call, true);
-      case CallControl.Prioritize(Command other) -> onCommand(other);
-      case CallControl.Withdraw(long ticket) -> group.calls().withdraw(ticket);
     }
   }
 

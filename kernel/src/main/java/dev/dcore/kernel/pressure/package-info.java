@@ -1,5 +1,4 @@
-/// Requests to the runtime of a busy node. [CallControl] withdraws or prioritizes a call to the
-/// store, and [Pressure] is what operators see.
+/// [Pressure] tells operators how far a busy node is behind its work.
 ///
 /// Invariant: this package never has state.
 package dev.dcore.kernel.pressure;

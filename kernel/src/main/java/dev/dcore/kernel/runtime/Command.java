@@ -78,6 +78,13 @@ public sealed interface Command {
   /// that is not open yet, the command opens it. Answered once, by [Delivery.StoreAnswered].
   record UseStore(long ticket) implements Command {}
 
+  /// Runs a command ahead of users' calls, whose backlog never sheds it.
+  record Prioritize(Command command) implements Command {}
+
+  /// Drops the call with this ticket unless it has been sent, because its caller has left. There is
+  /// no answer.
+  record Withdraw(long ticket) implements Command {}
+
   /// Commands for the consensus group that the node belongs to.
   sealed interface OfGroup extends Command {}
 

@@ -6,7 +6,6 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.Tracer;
-import dev.dcore.kernel.pressure.CallControl;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
@@ -284,7 +283,7 @@ public final class NodeContext {
   }
 
   private void withdraw(long ticket) {
-    boolean _ = router.isPending(ticket) && tell(new CallControl.Withdraw(ticket), _ -> {});
+    boolean _ = router.isPending(ticket) && loop.submit(new Command.Withdraw(ticket));
   }
 
   /// Queries a service of this node.
