@@ -55,12 +55,6 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   /// Whether the heartbeat timer is set.
   private boolean heartbeatArmed;
 
-  /// Creates a node that does not know the voters' tags. As leader, it therefore cannot satisfy a
-  /// [QuorumPolicy] that requires voters in certain zones or roles.
-  public Raft(NodeId self, Abilities abilities, RaftConfig config, Choices choices) {
-    this(self, abilities, config, choices, _ -> Metadata.EMPTY);
-  }
-
   /// @param tagsOf returns a node's current tags; called only if there is a quorum policy
   public Raft(
       NodeId self,

@@ -57,7 +57,7 @@ final class Boot {
     }
   }
 
-  private void onResult(long nowNanos, SlotPairEffect result) {
+  private void onResult(long nowNanos, SlotPairEffect.Result result) {
     switch (result) {
       case SlotPairEffect.Empty _ ->
           store(
@@ -79,11 +79,6 @@ final class Boot {
           loop.halt("the identity cannot be saved: " + reason);
         }
       }
-      case SlotPairEffect.ReadSlot _,
-          SlotPairEffect.WriteSlot _,
-          SlotPairEffect.SyncSlot _,
-          SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles should have executed this disk operation");
     }
   }
 

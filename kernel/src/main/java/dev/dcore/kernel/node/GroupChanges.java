@@ -74,7 +74,11 @@ final class GroupChanges {
   private static final RecordCodec<Result> RESULT = RecordCodec.plain("result", Result.class);
 
   private record Change(
-      GroupRequest request, int hops, long deadlineNanos, Consumer<GroupAnswer> answer) {}
+      GroupRequest request, int hops, long deadlineNanos, Consumer<GroupAnswer> answer) {
+    void reject(ErrorCode code, String reason) {
+      answer.accept(GroupAnswer.rejected(code, reason));
+    }
+  }
 
   /// A change that was sent to another node.
   private final class Forwarding {
@@ -175,9 +179,7 @@ final class GroupChanges {
       if (unfit != null) {
         String kind = unfit.temporary() ? "temporary member" : "member without a replica";
         String why = " is a " + kind + ", which never votes: restart it without that option";
-        change
-            .answer()
-            .accept(GroupAnswer.rejected(ErrorCode.FAILED_PRECONDITION, unfit.name() + why));
+        change.reject(ErrorCode.FAILED_PRECONDITION, unfit.name() + why);
         return;
       }
       if (raft.role() != Role.LEADER) {
@@ -208,12 +210,8 @@ final class GroupChanges {
     if (host.nowNanos() < change.deadlineNanos()) {
       timers.set(() -> attempt(change), RETRY_NANOS);
     } else {
-      change
-          .answer()
-          .accept(
-              GroupAnswer.rejected(
-                  ErrorCode.UNAVAILABLE,
-                  "the store has no leader: start a majority of its voters"));
+      change.reject(
+          ErrorCode.UNAVAILABLE, "the store has no leader: start a majority of its voters");
     }
   }
 
@@ -237,10 +235,7 @@ final class GroupChanges {
             recipient.name()
                 + " leads the store but rejected the forwarded change ("
                 + rejected.reason();
-        change
-            .answer()
-            .accept(
-                GroupAnswer.rejected(rejected.code(), why + "): ask that agent, or upgrade it"));
+        change.reject(rejected.code(), why + "): ask that agent, or upgrade it");
       }
       case Outcome.Indeterminate(String reason) ->
           change.answer().accept(indeterminate(reason + "; the change may still complete"));
@@ -260,11 +255,7 @@ final class GroupChanges {
     } else if (result.indeterminate()) {
       change.answer().accept(indeterminate(result.failure()));
     } else {
-      change
-          .answer()
-          .accept(
-              GroupAnswer.rejected(
-                  Refusal.received(result.code(), result.failure()).code(), result.failure()));
+      change.reject(Refusal.received(result.code(), result.failure()).code(), result.failure());
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.former.FormerMembers;
@@ -109,7 +108,7 @@ final class MembersSnapshotter implements Part {
     files.step(nowNanos, new SlotPairInput.Store(value));
   }
 
-  private void onResult(long nowNanos, SlotPairEffect result) {
+  private void onResult(long nowNanos, SlotPairEffect.Result result) {
     switch (result) {
       case SlotPairEffect.Empty _ -> onLoaded.accept(MembersSnapshot.EMPTY);
       case SlotPairEffect.Loaded(byte[] value) -> onLoaded.accept(read(value));
@@ -122,11 +121,6 @@ final class MembersSnapshotter implements Part {
         loop.trace(new RuntimeTrace.SnapshotNotSaved(reason));
         onChange(false);
       }
-      case SlotPairEffect.ReadSlot _,
-          SlotPairEffect.WriteSlot _,
-          SlotPairEffect.SyncSlot _,
-          SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles should have executed this disk operation");
     }
   }
 

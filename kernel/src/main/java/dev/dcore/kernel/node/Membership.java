@@ -32,10 +32,9 @@ import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.runtime.Ports;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.Seals;
-import dev.dcore.kernel.transport.Transport;
 import java.util.function.Consumer;
 
 /// Runs a node's membership protocols and executes their effects. [Swim] does failure detection and
@@ -68,8 +67,7 @@ final class Membership {
   Membership(
       Loop loop,
       NodeConfig config,
-      Transport transport,
-      Seals seals,
+      Ports ports,
       Choices choices,
       DecodedClaim.Decoder claims,
       ViewFactory views,
@@ -92,8 +90,8 @@ final class Membership {
         new FrameRouter(
             config.cluster(),
             config.settings().address(),
-            transport,
-            seals,
+            ports.transport(),
+            ports.seals(),
             clusterIdGuard,
             (from, reason) -> loop.trace(new RuntimeTrace.FrameDropped(from.toString(), reason)));
     this.firstRequestId = choices.choice("first-request").bits();
@@ -253,9 +251,7 @@ final class Membership {
         onMemberChanged.accept(event);
         toStable(new StableInput.MemberChanged(event));
       }
-      case SwimEffect.NameLost(String reason) -> loop.halt(reason);
-      case SwimEffect.Excluded(String reason) -> loop.halt(reason);
-      case SwimEffect.Replaced(String reason) -> loop.halt(reason);
+      case SwimEffect.Halt(String reason) -> loop.halt(reason);
       case SwimEffect.PhaseChanged(Phase phase, String detail) -> {
         if (phase == Phase.UP) {
           clusterIdGuard.onUp(loop.nowNanos());

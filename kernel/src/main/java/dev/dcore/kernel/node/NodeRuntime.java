@@ -144,8 +144,7 @@ public final class NodeRuntime implements Loop {
         new Membership(
             this,
             config,
-            ports.transport(),
-            ports.seals(),
+            ports,
             choices,
             claimDecoder,
             views,
@@ -165,7 +164,6 @@ public final class NodeRuntime implements Loop {
     this.services =
         new Services(
             this,
-            this::wallMillis,
             swim,
             this::isWrittenOff,
             router,

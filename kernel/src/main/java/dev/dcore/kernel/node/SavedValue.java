@@ -1,7 +1,6 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.base.EffectQueue;
-import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.SlotFiles;
 import dev.dcore.kernel.persistence.SlotPair;
@@ -129,7 +128,7 @@ final class SavedValue implements DurableValue {
     }
   }
 
-  private void onResult(long nowNanos, SlotPairEffect result) {
+  private void onResult(long nowNanos, SlotPairEffect.Result result) {
     switch (result) {
       case SlotPairEffect.Empty _, SlotPairEffect.Loaded _, SlotPairEffect.Damaged _ when loaded ->
           files.step(nowNanos, new SlotPairInput.Store(value));
@@ -149,11 +148,6 @@ final class SavedValue implements DurableValue {
         writeIfIdle();
       }
       case SlotPairEffect.StoreFailed(String reason) -> onFailed(reason);
-      case SlotPairEffect.ReadSlot _,
-          SlotPairEffect.WriteSlot _,
-          SlotPairEffect.SyncSlot _,
-          SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles should have executed this disk operation");
     }
   }
 }

@@ -42,7 +42,6 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import java.util.regex.Pattern;
@@ -61,7 +60,6 @@ final class Services implements Part {
   private record Timer(HostTimers<?> owner, Object key) {}
 
   private final Loop loop;
-  private final LongSupplier wallClock;
   private final Swim swim;
   private final Predicate<NodeId> isWrittenOff;
   private final ServiceChannels channels;
@@ -95,7 +93,6 @@ final class Services implements Part {
   ///   does not run if no service uses storage
   Services(
       Loop loop,
-      LongSupplier wallClock,
       Swim swim,
       Predicate<NodeId> isWrittenOff,
       FrameRouter router,
@@ -110,7 +107,6 @@ final class Services implements Part {
     this.name = config.settings().name();
     this.onLoaded = onLoaded;
     this.loop = loop;
-    this.wallClock = wallClock;
     this.swim = swim;
     this.isWrittenOff = isWrittenOff;
     this.channels = new ServiceChannels(router);
@@ -347,7 +343,7 @@ final class Services implements Part {
 
     @Override
     public long wallMillis() {
-      return wallClock.getAsLong();
+      return loop.wallMillis();
     }
 
     @Override

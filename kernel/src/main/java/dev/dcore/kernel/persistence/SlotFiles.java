@@ -12,7 +12,7 @@ public final class SlotFiles {
   /// Receives the result of each load or store, together with the current time.
   @FunctionalInterface
   public interface Results {
-    void accept(long nowNanos, SlotPairEffect result);
+    void accept(long nowNanos, SlotPairEffect.Result result);
   }
 
   private final Disk disk;
@@ -61,12 +61,7 @@ public final class SlotFiles {
           disk.write(++lastOperationId, file(slot), 0, bytes);
       case SlotPairEffect.SyncSlot(int slot) -> disk.sync(++lastOperationId, file(slot));
       case SlotPairEffect.SyncDirectory _ -> disk.syncDirectory(++lastOperationId);
-      case SlotPairEffect.Empty _,
-          SlotPairEffect.Loaded _,
-          SlotPairEffect.Damaged _,
-          SlotPairEffect.Stored _,
-          SlotPairEffect.StoreFailed _ ->
-          results.accept(nowNanos, effect);
+      case SlotPairEffect.Result result -> results.accept(nowNanos, result);
     }
   }
 

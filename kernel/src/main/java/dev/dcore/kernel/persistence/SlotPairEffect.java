@@ -15,17 +15,20 @@ public sealed interface SlotPairEffect {
 
   record SyncDirectory() implements SlotPairEffect {}
 
-  /// Nothing was ever stored here.
-  record Empty() implements SlotPairEffect {}
+  /// The result of a load or a store.
+  sealed interface Result extends SlotPairEffect {}
 
-  record Loaded(byte[] value) implements SlotPairEffect {}
+  /// Nothing was ever stored here.
+  record Empty() implements Result {}
+
+  record Loaded(byte[] value) implements Result {}
 
   /// A value was stored, but no slot is intact.
-  record Damaged() implements SlotPairEffect {}
+  record Damaged() implements Result {}
 
   /// The value is durable.
-  record Stored() implements SlotPairEffect {}
+  record Stored() implements Result {}
 
   /// A write or sync failed. A [SlotPair] accepts no further requests to store a value.
-  record StoreFailed(String reason) implements SlotPairEffect {}
+  record StoreFailed(String reason) implements Result {}
 }

@@ -338,7 +338,7 @@ public final class BallotSlots {
     files.step(nowNanos, new SlotPairInput.Store(contents.encode()));
   }
 
-  private void onResult(long nowNanos, SlotPairEffect result) {
+  private void onResult(long nowNanos, SlotPairEffect.Result result) {
     switch (result) {
       case SlotPairEffect.Empty _ -> {
         loaded = true;
@@ -367,11 +367,6 @@ public final class BallotSlots {
       }
       case SlotPairEffect.Stored _ -> onStored(nowNanos);
       case SlotPairEffect.StoreFailed(String reason) -> listener.onFailed(reason);
-      case SlotPairEffect.ReadSlot _,
-          SlotPairEffect.WriteSlot _,
-          SlotPairEffect.SyncSlot _,
-          SlotPairEffect.SyncDirectory _ ->
-          Invariant.check(false, "SlotFiles must not forward disk operations");
     }
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.kernel.consensus;
 
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +24,12 @@ final class DrivenRaft {
   }
 
   DrivenRaft(Abilities abilities) {
-    raft = new Raft(SELF, abilities, RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+    raft =
+        new Raft(SELF, abilities, RaftConfig.DEFAULT, Choices.seeded(1, "n1"), _ -> Metadata.EMPTY);
   }
 
   DrivenRaft(RaftConfig config, Choices choices) {
-    raft = new Raft(SELF, Abilities.UNKNOWN, config, choices);
+    raft = new Raft(SELF, Abilities.UNKNOWN, config, choices, _ -> Metadata.EMPTY);
   }
 
   static Entry entry(long index, long term) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,8 @@ final class FollowerTest {
   private static final long TERM = 4;
 
   private final List<RaftEffect> effects = new ArrayList<>();
-  private final Raft raft = new Raft(SELF, Abilities.UNKNOWN, CONFIG, Choices.seeded(1, "n1"));
+  private final Raft raft =
+      new Raft(SELF, Abilities.UNKNOWN, CONFIG, Choices.seeded(1, "n1"), _ -> Metadata.EMPTY);
 
   /// A report that the leader's process has restarted may be stale.
   @Test

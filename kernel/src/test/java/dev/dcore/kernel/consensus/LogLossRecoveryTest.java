@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,12 @@ final class LogLossRecoveryTest {
   private final List<RaftEffect> effects = new ArrayList<>();
   private long nowNanos;
   private Raft raft =
-      new Raft(SELF, Abilities.UNKNOWN, RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+      new Raft(
+          SELF,
+          Abilities.UNKNOWN,
+          RaftConfig.DEFAULT,
+          Choices.seeded(1, "n1"),
+          _ -> Metadata.EMPTY);
 
   @Test
   void grantsNoVoteWhileTheFloorIsUnknown() {
@@ -279,7 +285,13 @@ final class LogLossRecoveryTest {
   }
 
   private void start(Configuration voters, boolean cut) {
-    raft = new Raft(SELF, Abilities.UNKNOWN, RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+    raft =
+        new Raft(
+            SELF,
+            Abilities.UNKNOWN,
+            RaftConfig.DEFAULT,
+            Choices.seeded(1, "n1"),
+            _ -> Metadata.EMPTY);
     List<Entry> entries =
         List.of(
             new Entry(1, TERM, Entry.Kind.NOOP, new byte[0]),

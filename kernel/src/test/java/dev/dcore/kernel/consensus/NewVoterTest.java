@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,12 @@ final class NewVoterTest {
 
   private final List<RaftEffect> effects = new ArrayList<>();
   private final Raft raft =
-      new Raft(SELF, Abilities.UNKNOWN, RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+      new Raft(
+          SELF,
+          Abilities.UNKNOWN,
+          RaftConfig.DEFAULT,
+          Choices.seeded(1, "n1"),
+          _ -> Metadata.EMPTY);
   private long nowNanos;
 
   @Test

@@ -166,7 +166,7 @@ final class AntiEntropy {
   private boolean noneLost;
 
   /// The first permanent refusal of this node's join, which arrived at [#excludedNanos].
-  private SwimEffect.@Nullable Excluded exclusion;
+  private SwimEffect.@Nullable Halt exclusion;
 
   private long excludedNanos;
 
@@ -728,7 +728,7 @@ final class AntiEntropy {
     traceOutcome(step, seed, "refused: " + refused.reason());
     String why = seed + " refuses: " + refused.reason();
     if (refused.permanent() && exclusion == null && self.phase() == Phase.JOINING) {
-      exclusion = new SwimEffect.Excluded(why);
+      exclusion = new SwimEffect.Halt(why);
       excludedNanos = step.nowNanos();
     }
     step.effects()

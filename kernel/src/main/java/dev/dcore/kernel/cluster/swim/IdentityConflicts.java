@@ -61,7 +61,7 @@ final class IdentityConflicts {
   /// Checks whether this node has lost its name to another member. Called once per protocol period.
   ///
   /// @return the effect that stops this node if it has lost its name, or null
-  SwimEffect.@Nullable NameLost nameLost(long nowNanos) {
+  SwimEffect.@Nullable Halt nameLost(long nowNanos) {
     int slot = table.slot(self.profile().name());
     boolean loses =
         slot != MemberTable.NONE
@@ -77,7 +77,7 @@ final class IdentityConflicts {
     }
     return nowNanos - rivalSinceNanos < RIVAL_GRACE_NANOS
         ? null
-        : new SwimEffect.NameLost(
+        : new SwimEffect.Halt(
             "the name "
                 + self.profile().name()
                 + " belongs to another live member at "
@@ -110,7 +110,7 @@ final class IdentityConflicts {
     if (twin.answer() && ownNonce && losesTo(step, from, twin.upNanos())) {
       step.effects()
           .add(
-              new SwimEffect.Replaced(
+              new SwimEffect.Halt(
                   "another node with the same identity runs at "
                       + from
                       + ", so one data directory is a copy of the other: start this node with an"

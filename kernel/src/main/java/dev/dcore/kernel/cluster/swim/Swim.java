@@ -470,7 +470,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimTimer.ProbePeriod _ -> {
         if (!isLeavingOrDown()) {
           prober.onPeriod(step, antiEntropy.diverged(step));
-          SwimEffect.NameLost lost = view.conflicts().nameLost(step.nowNanos());
+          SwimEffect.Halt lost = view.conflicts().nameLost(step.nowNanos());
           if (lost != null) {
             onLeave(step);
             step.effects().add(lost);

@@ -46,15 +46,11 @@ public sealed interface SwimEffect {
   /// @param reason an error message that names the refusing member
   record JoinRefused(String reason) implements SwimEffect {}
 
-  /// Another live member has the same name as this node, and gets to keep it. This node has
-  /// announced its departure and must stop.
-  record NameLost(String reason) implements SwimEffect {}
-
-  /// The cluster has refused this node for good, and no other seed has admitted it. It must stop.
-  record Excluded(String reason) implements SwimEffect {}
-
-  /// Another running node has this node's id and has won the conflict. This node must stop.
-  record Replaced(String reason) implements SwimEffect {}
+  /// Stops the node: another member has taken its name, a copy of its data directory has taken its
+  /// id, or the cluster has refused it permanently.
+  ///
+  /// @param reason one sentence for the operator
+  record Halt(String reason) implements SwimEffect {}
 
   record Trace(SwimTrace event) implements SwimEffect {}
 }

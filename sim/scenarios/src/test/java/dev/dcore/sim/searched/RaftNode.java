@@ -13,6 +13,7 @@ import dev.dcore.kernel.consensus.RaftConfig;
 import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftInput;
 import dev.dcore.kernel.consensus.RaftTimer;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class RaftNode {
     this.savedLog = log;
     this.log.addAll(log);
     Choices choices = Choices.recorded(self.boot(), "raft", rarePaths(preVote), true);
-    raft = new Raft(id, Abilities.UNKNOWN, CONFIG, choices);
+    raft = new Raft(id, Abilities.UNKNOWN, CONFIG, choices, _ -> Metadata.EMPTY);
     Boundary empty = new Boundary(0, 0, Configuration.of(voters));
     step(new RaftInput.Start(ballot, empty, log, 0, damaged, null));
   }
