@@ -1,8 +1,8 @@
 package dev.dcore.kernel.aggregation;
 
 import dev.dcore.kernel.base.Slice;
-import dev.dcore.kernel.encoding.Backwards;
-import dev.dcore.kernel.encoding.Forwards;
+import dev.dcore.kernel.encoding.WireReader;
+import dev.dcore.kernel.encoding.WireWriter;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.io.IOException;
@@ -107,7 +107,7 @@ final class AggregationMessages {
 
   private static byte[] buckets(Summary summary) {
     // This buffer is filled from its end, so everything is written in reverse order.
-    Backwards out = new Backwards();
+    WireWriter out = new WireWriter();
     for (int i = summary.keys.length - 1; i >= 0; i--) {
       long delta = summary.keys[i] - (i == 0 ? 0 : summary.keys[i - 1]);
       out.varint(summary.counts[i]);
@@ -130,7 +130,7 @@ final class AggregationMessages {
     long[] counts = new long[keys.length];
     int size = 0;
     try {
-      for (Forwards in = new Forwards(Slice.of(bytes)); in.hasMore(); size++) {
+      for (WireReader in = new WireReader(Slice.of(bytes)); in.hasMore(); size++) {
         require(size < keys.length);
         long zigzag = in.varint();
         keys[size] = (size == 0 ? 0 : keys[size - 1]) + ((zigzag >>> 1) ^ -(zigzag & 1));

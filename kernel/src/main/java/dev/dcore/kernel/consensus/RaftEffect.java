@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// order: a [Send] may depend on the [SaveBallot] and [Append] effects before it.
 @Internal
 public sealed interface RaftEffect {
-  /// Sends a message, but only after the writes that it depends on are durable. [RaftMessage#rests]
-  /// says which writes those are. Messages to the same node stay in order if they wait for the same
-  /// kind of write.
+  /// Sends a message, but only after the writes that it depends on are durable.
+  /// [RaftMessage#requiredDurability] says which writes those are. Messages to the same node stay
+  /// in order if they wait for the same kind of write.
   record Send(NodeId to, RaftMessage message) implements RaftEffect {}
 
   /// Persists the term and vote; answered by [RaftInput.BallotSaved]. It supersedes an earlier save

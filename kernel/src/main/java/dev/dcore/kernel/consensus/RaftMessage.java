@@ -6,8 +6,8 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 
 /// The messages between the nodes of a Raft group. [RaftMessages] defines their encoding, and
-/// [#rests] says what must be durable before each is sent. Section numbers refer to Ongaro's
-/// dissertation.
+/// [#requiredDurability] says what must be durable before each is sent. Section numbers refer to
+/// Ongaro's dissertation.
 ///
 /// Each constructor throws `IllegalArgumentException` for values that no correct node can send, so
 /// such values are rejected during decoding. [MessageFilter] does the checks that need a replica's
@@ -23,7 +23,7 @@ public sealed interface RaftMessage {
 
   /// Returns which state the sender must make durable before it sends this message. `BALLOT` stands
   /// for the current term and vote.
-  default Durability rests() {
+  default Durability requiredDurability() {
     return switch (this) {
       case Append _,
           Heartbeat _,

@@ -228,10 +228,11 @@ final class RaftState {
   /// Sends a message. While the ballot is lost, messages that depend on durable state are dropped,
   /// except for replies to other recovering nodes.
   void send(NodeId to, RaftMessage message) {
-    // `rests` names the state that must be durable before the message is sent. `TailIs` is the
+    // `requiredDurability` names the state that must be durable before the message is sent.
+    // `TailIs` is the
     // reply to a recovering node.
     boolean allowed =
-        message.rests() == Durability.NOTHING || message instanceof RaftMessage.TailIs;
+        message.requiredDurability() == Durability.NOTHING || message instanceof RaftMessage.TailIs;
     if (allowed || !ballot.lost()) {
       effects.add(new RaftEffect.Send(to, message));
     }

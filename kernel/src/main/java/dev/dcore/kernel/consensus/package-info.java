@@ -20,7 +20,7 @@
 /// in addition to a majority.
 ///
 /// The package does no I/O. The caller performs the [RaftEffect]s in order, and holds each message
-/// back until the writes that [RaftMessage#rests] names are durable.
+/// back until the writes that [RaftMessage#requiredDurability] names are durable.
 ///
 /// Invariant: this package never interprets a command, and never counts its own node's vote or
 /// entry towards a majority before it is durable.

@@ -1,4 +1,4 @@
-/// The primitives of the Protocol Buffers wire format: [Forwards] reads them, and [Backwards]
+/// The primitives of the Protocol Buffers wire format: [WireReader] reads them, and [WireWriter]
 /// writes them. `RecordCodec` builds records from them.
 ///
 /// Invariant: this package never reads beyond the end of its input. It checks each length prefix

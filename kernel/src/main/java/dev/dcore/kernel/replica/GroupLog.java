@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: a vote or an acknowledgement is sent only after the preceding ballot and log writes
 /// are durable. Each message declares whether it depends on the ballot or on the log
-/// ([RaftMessage#rests]). A leader's appends do not wait for its own log, so the leader replicates
-/// in parallel with its own sync.
+/// ([RaftMessage#requiredDurability]). A leader's appends do not wait for its own log, so the
+/// leader replicates in parallel with its own sync.
 ///
 /// Writes queue while the log applies backpressure, or while [CheckpointPace] blocks appends until
 /// a checkpoint has finished.
@@ -158,7 +158,7 @@ final class GroupLog {
   /// that wait for the ballot, only the newest of each type per peer is kept. A message that waits
   /// for the log is dropped if it equals the previous held message.
   void send(NodeId to, RaftMessage message) {
-    Durability dependency = message.rests();
+    Durability dependency = message.requiredDurability();
     if (dependency == Durability.LOG && (durableWrite < lastWrite || durableBallot < lastBallot)) {
       HeldMessage held = new HeldMessage(lastWrite, to, message);
       if (!held.equals(heldForLog.peekLast())) {

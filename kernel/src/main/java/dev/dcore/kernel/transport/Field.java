@@ -2,8 +2,8 @@ package dev.dcore.kernel.transport;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.encoding.Backwards;
-import dev.dcore.kernel.encoding.Forwards;
+import dev.dcore.kernel.encoding.WireReader;
+import dev.dcore.kernel.encoding.WireWriter;
 import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
 import java.util.function.Function;
@@ -13,8 +13,8 @@ import java.util.function.ToLongFunction;
 /// format. A field has a number, a wire type and an accessor. This file defines the scalar fields;
 /// fields that contain nested records are defined in [RecordCodec].
 ///
-/// `Forwards` is the input reader. `Backwards` is an output buffer that is filled from its end, so
-/// a field writes its value first and its tag last.
+/// `WireReader` is the input reader. `WireWriter` is an output buffer that is filled from its end,
+/// so a field writes its value first and its tag last.
 abstract class Field<T> {
   /// The highest field number. It is small because a decoder allocates arrays indexed by field
   /// number.
@@ -26,21 +26,21 @@ abstract class Field<T> {
   Field(int number, int wireType) {
     Invariant.check(number > 0 && number <= NUMBER_MAX, "invalid field number " + number);
     this.number = number;
-    this.tag = (number << Forwards.WIRE_TYPE_BITS) | wireType;
+    this.tag = (number << WireReader.WIRE_TYPE_BITS) | wireType;
   }
 
-  abstract void write(T record, Backwards out);
+  abstract void write(T record, WireWriter out);
 
-  abstract void read(Forwards in, RecordCodec.Values values) throws IOException;
+  abstract void read(WireReader in, RecordCodec.Values values) throws IOException;
 
-  final void writeDelimited(byte[] bytes, Backwards out) {
+  final void writeDelimited(byte[] bytes, WireWriter out) {
     out.bytes(bytes);
     writeHeader(bytes.length, out);
   }
 
   /// Writes the tag and length of a delimited value. The output is written backwards, so call this
   /// after writing the value.
-  final void writeHeader(int length, Backwards out) {
+  final void writeHeader(int length, WireWriter out) {
     out.varint(length);
     out.varint(tag);
   }
@@ -50,13 +50,13 @@ abstract class Field<T> {
     private final ToLongFunction<T> get;
 
     NumberField(int number, boolean fixed, ToLongFunction<T> get) {
-      super(number, fixed ? Forwards.FIXED : Forwards.VARINT);
+      super(number, fixed ? WireReader.FIXED : WireReader.VARINT);
       this.fixed = fixed;
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       long value = get.applyAsLong(record);
       if (value == 0) {
         return;
@@ -70,7 +70,7 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(Forwards in, RecordCodec.Values values) throws IOException {
+    void read(WireReader in, RecordCodec.Values values) throws IOException {
       values.numbers[number] = fixed ? in.fixed() : in.varint();
     }
   }
@@ -79,12 +79,12 @@ abstract class Field<T> {
     private final Function<T, String> get;
 
     TextField(int number, Function<T, String> get) {
-      super(number, Forwards.DELIMITED);
+      super(number, WireReader.DELIMITED);
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       String value = get.apply(record);
       if (!value.isEmpty()) {
         writeDelimited(Bytes.utf8(value), out);
@@ -92,7 +92,7 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(Forwards in, RecordCodec.Values values) throws IOException {
+    void read(WireReader in, RecordCodec.Values values) throws IOException {
       values.objects[number] = in.text();
     }
   }
@@ -101,12 +101,12 @@ abstract class Field<T> {
     private final Function<T, byte[]> get;
 
     BytesField(int number, Function<T, byte[]> get) {
-      super(number, Forwards.DELIMITED);
+      super(number, WireReader.DELIMITED);
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       byte[] value = get.apply(record);
       if (value.length > 0) {
         writeDelimited(value, out);
@@ -114,7 +114,7 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(Forwards in, RecordCodec.Values values) throws IOException {
+    void read(WireReader in, RecordCodec.Values values) throws IOException {
       values.objects[number] = in.bytes();
     }
   }
@@ -124,12 +124,12 @@ abstract class Field<T> {
     private final Function<T, NodeId> get;
 
     IdField(int number, Function<T, NodeId> get) {
-      super(number, Forwards.DELIMITED);
+      super(number, WireReader.DELIMITED);
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       NodeId id = get.apply(record);
       if (!id.equals(NodeId.NONE)) {
         out.fixed(id.low());
@@ -139,7 +139,7 @@ abstract class Field<T> {
     }
 
     @Override
-    void read(Forwards in, RecordCodec.Values values) throws IOException {
+    void read(WireReader in, RecordCodec.Values values) throws IOException {
       if ((int) in.varint() != BYTES) {
         throw new IllegalArgumentException("an id must have 16 bytes");
       }

@@ -4,8 +4,8 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Slice;
-import dev.dcore.kernel.encoding.Backwards;
-import dev.dcore.kernel.encoding.Forwards;
+import dev.dcore.kernel.encoding.WireReader;
+import dev.dcore.kernel.encoding.WireWriter;
 import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -94,7 +94,7 @@ public final class RecordCodec<T> {
   /// @param before the number of bytes to leave free before the record
   /// @param after the number of bytes to leave free after the record
   Slice encode(T record, int before, int after) {
-    Backwards out = new Backwards();
+    WireWriter out = new WireWriter();
     int _ = write(record, out);
     return out.toSlice(before, after);
   }
@@ -115,7 +115,7 @@ public final class RecordCodec<T> {
   @Internal
   public T decode(Slice slice) throws MalformedFrame {
     try {
-      return read(new Forwards(slice), new Values(name, byNumber.length));
+      return read(new WireReader(slice), new Values(name, byNumber.length));
     } catch (IOException | IllegalArgumentException e) {
       throw new MalformedFrame(name + ": " + e.getMessage());
     }
@@ -138,7 +138,7 @@ public final class RecordCodec<T> {
   /// Writes the record's fields, last one first, because the buffer is filled backwards.
   ///
   /// @return the number of bytes written
-  private int write(T record, Backwards out) {
+  private int write(T record, WireWriter out) {
     int initialLength = out.length();
     for (int i = fields.length - 1; i >= 0; i--) {
       fields[i].write(record, out);
@@ -149,10 +149,10 @@ public final class RecordCodec<T> {
   /// Reads a record from the rest of the input.
   ///
   /// @param values scratch space for the decoded fields, which must be empty
-  private T read(Forwards in, Values values) throws IOException {
+  private T read(WireReader in, Values values) throws IOException {
     while (in.hasMore()) {
       int tag = in.tag();
-      int number = tag >>> Forwards.WIRE_TYPE_BITS;
+      int number = tag >>> WireReader.WIRE_TYPE_BITS;
       Field<T> field = number < byNumber.length ? byNumber[number] : null;
       if (field != null && field.tag == tag) {
         field.read(in, values);
@@ -397,18 +397,18 @@ public final class RecordCodec<T> {
     private final Function<T, M> get;
 
     RecordField(int number, RecordCodec<M> codec, Function<T, M> get) {
-      super(number, Forwards.DELIMITED);
+      super(number, WireReader.DELIMITED);
       this.codec = codec;
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       writeHeader(codec.write(get.apply(record), out), out);
     }
 
     @Override
-    void read(Forwards in, Values values) throws IOException {
+    void read(WireReader in, Values values) throws IOException {
       values.objects[number] = readNested(codec, in, values.nested(codec));
     }
   }
@@ -418,13 +418,13 @@ public final class RecordCodec<T> {
     private final Function<T, M> get;
 
     OneOfField(int number, MessageTable<M> family, Function<T, M> get) {
-      super(number, Forwards.DELIMITED);
+      super(number, WireReader.DELIMITED);
       this.family = family;
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       M value = get.apply(record);
       int type = family.typeOf(value);
       int length = family.codec(type).write(value, out);
@@ -433,8 +433,8 @@ public final class RecordCodec<T> {
     }
 
     @Override
-    void read(Forwards in, Values values) throws IOException {
-      Forwards value = in.nested();
+    void read(WireReader in, Values values) throws IOException {
+      WireReader value = in.nested();
       int type = value.octet();
       if (family.knows(type)) {
         try {
@@ -454,13 +454,13 @@ public final class RecordCodec<T> {
     private final Function<T, List<M>> get;
 
     ListField(int number, RecordCodec<M> codec, Function<T, List<M>> get) {
-      super(number, Forwards.DELIMITED);
+      super(number, WireReader.DELIMITED);
       this.codec = codec;
       this.get = get;
     }
 
     @Override
-    void write(T record, Backwards out) {
+    void write(T record, WireWriter out) {
       List<M> elements = get.apply(record);
       for (int i = elements.size() - 1; i >= 0; i--) {
         writeHeader(codec.write(elements.get(i), out), out);
@@ -469,7 +469,7 @@ public final class RecordCodec<T> {
 
     @Override
     @SuppressWarnings("unchecked") // only this field writes to its slot in values.objects
-    void read(Forwards in, Values values) throws IOException {
+    void read(WireReader in, Values values) throws IOException {
       Elements<M> elements = (Elements<M>) values.objects[number];
       if (elements == null) {
         elements = new Elements<>(codec);
@@ -487,7 +487,7 @@ public final class RecordCodec<T> {
   /// Reads a length-delimited nested record.
   ///
   /// @param values scratch space for the decoded fields, which must be empty
-  private static <M> M readNested(RecordCodec<M> codec, Forwards in, Values values)
+  private static <M> M readNested(RecordCodec<M> codec, WireReader in, Values values)
       throws IOException {
     int outer = in.enter();
     M nested = codec.read(in, values);

@@ -76,7 +76,7 @@ final class LostBallotTest {
   void followerAnswersWhenItsTermAndLogAreDurable() {
     node.start(TERM).receive(OTHER, new RaftMessage.AskTail(TERM, TERM, 1, 0, true));
 
-    assertEquals(Durability.LOG, node.sentTo(OTHER).getFirst().rests());
+    assertEquals(Durability.LOG, node.sentTo(OTHER).getFirst().requiredDurability());
   }
 
   private boolean regains() {

@@ -172,7 +172,7 @@ final class RaftNode {
   }
 
   private boolean isSendable(RaftEffect.Send send) {
-    Durability rests = send.message().rests();
+    Durability rests = send.message().requiredDurability();
     return rests == Durability.NOTHING
         || (isBallotSaved() && (rests == Durability.BALLOT || isLogSaved()));
   }

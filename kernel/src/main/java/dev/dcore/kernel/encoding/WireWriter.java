@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes the Protocol Buffers wire format from back to front. The length of a nested record is
 /// then known when its prefix is written, so encoding takes a single pass. Large arrays are copied
 /// only once, by [#toSlice].
-public final class Backwards {
+public final class WireWriter {
   private static final int SHORT_BYTES_MAX = 64;
 
   /// A large array that has not been copied yet. These arrays form a linked list in output order.

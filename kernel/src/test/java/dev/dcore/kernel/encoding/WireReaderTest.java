@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Checks that the reader decodes the same values and rejects the same inputs as the Protocol
 /// Buffers library.
-class ForwardsTest {
+class WireReaderTest {
   private static final String REFUSED = "refused";
 
   /// Input fragments: small numbers and tags, long varints, and UTF-8 sequences (valid, U+FFFD,
@@ -33,18 +33,18 @@ class ForwardsTest {
 
   @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
   enum Kind {
-    VARINT(Forwards::varint, CodedInputStream::readUInt64),
-    FIXED(Forwards::fixed, CodedInputStream::readFixed64),
-    TEXT(Forwards::text, CodedInputStream::readStringRequireUtf8),
+    VARINT(WireReader::varint, CodedInputStream::readUInt64),
+    FIXED(WireReader::fixed, CodedInputStream::readFixed64),
+    TEXT(WireReader::text, CodedInputStream::readStringRequireUtf8),
     BYTES(in -> hex(in.bytes()), in -> hex(in.readByteArray())),
-    UNKNOWN_FIELD(ForwardsTest::skip, ForwardsTest::skip),
-    ENTERED(ForwardsTest::entered, ForwardsTest::entered),
+    UNKNOWN_FIELD(WireReaderTest::skip, WireReaderTest::skip),
+    ENTERED(WireReaderTest::entered, WireReaderTest::entered),
     NESTED(in -> rest(in.nested()), in -> hex(in.readByteArray()));
 
-    final Read<Forwards> ours;
+    final Read<WireReader> ours;
     final Read<CodedInputStream> theirs;
 
-    Kind(Read<Forwards> ours, Read<CodedInputStream> theirs) {
+    Kind(Read<WireReader> ours, Read<CodedInputStream> theirs) {
       this.ours = ours;
       this.theirs = theirs;
     }
@@ -63,7 +63,7 @@ class ForwardsTest {
               CodedInputStream.newInstance(slice.bytes(), slice.offset(), slice.length()),
               in -> kind.theirs.from(in) + " before " + rest(in));
       String actual =
-          outcome(new Forwards(slice), in -> kind.ours.from(in) + " before " + rest(in));
+          outcome(new WireReader(slice), in -> kind.ours.from(in) + " before " + rest(in));
 
       // The library accepts some varints over ten bytes long when reading, but not when skipping.
       boolean endless = kind == Kind.VARINT && hex(slice.copy()).matches("([89a-f].){10}.*");
@@ -75,7 +75,7 @@ class ForwardsTest {
 
   @Test
   void aTextMayContainTheReplacementCharacter() throws IOException {
-    assertEquals("a\uFFFD", new Forwards(Slice.of(HexFormat.of().parseHex("0461efbfbd"))).text());
+    assertEquals("a\uFFFD", new WireReader(Slice.of(HexFormat.of().parseHex("0461efbfbd"))).text());
   }
 
   /// Returns random input embedded in a larger array, whose other bytes must not be read.
@@ -100,7 +100,7 @@ class ForwardsTest {
     }
   }
 
-  private static int skip(Forwards in) throws IOException {
+  private static int skip(WireReader in) throws IOException {
     int tag = in.tag();
     in.skip(tag);
     return tag;
@@ -114,7 +114,7 @@ class ForwardsTest {
     return tag;
   }
 
-  private static String entered(Forwards in) throws IOException {
+  private static String entered(WireReader in) throws IOException {
     int outer = in.enter();
     String inside = rest(in);
     in.leave(outer);
@@ -128,7 +128,7 @@ class ForwardsTest {
     return inside;
   }
 
-  private static String rest(Forwards in) throws IOException {
+  private static String rest(WireReader in) throws IOException {
     ByteArrayOutputStream rest = new ByteArrayOutputStream();
     while (in.hasMore()) {
       rest.write(in.octet());

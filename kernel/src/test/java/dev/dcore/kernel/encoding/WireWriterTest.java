@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class BackwardsTest {
+class WireWriterTest {
   @Test
   void itMakesTheBytesThatProtobufWritesForwards() throws IOException {
     Choice choice = Choices.seeded(1, "test").choice("values");
     for (int run = 0; run < 500; run++) {
-      Backwards backwards = new Backwards();
+      WireWriter backwards = new WireWriter();
       List<byte[]> parts = new ArrayList<>();
       for (int left = choice.below(40); left > 0; left--) {
         parts.addFirst(writeAny(choice, backwards));
@@ -34,7 +34,7 @@ class BackwardsTest {
   }
 
   /// Writes a random value to `backwards` and returns protobuf's encoding of that value.
-  private static byte[] writeAny(Choice choice, Backwards backwards) throws IOException {
+  private static byte[] writeAny(Choice choice, WireWriter backwards) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     CodedOutputStream forwards = CodedOutputStream.newInstance(bytes);
     long number = choice.bits() >>> choice.below(Long.SIZE);

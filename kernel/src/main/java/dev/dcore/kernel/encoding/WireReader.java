@@ -15,7 +15,7 @@ import java.util.Arrays;
 /// fixed       8 bytes, little endian
 /// delimited   length as a varint, then that many bytes
 /// ```
-public final class Forwards {
+public final class WireReader {
   public static final int VARINT = 0;
   public static final int FIXED = 1;
   public static final int DELIMITED = 2;
@@ -30,11 +30,11 @@ public final class Forwards {
   /// The end of the innermost delimited value that was entered.
   private int limit;
 
-  public Forwards(Slice slice) {
+  public WireReader(Slice slice) {
     this(slice.bytes(), slice.offset(), slice.end());
   }
 
-  private Forwards(byte[] bytes, int position, int limit) {
+  private WireReader(byte[] bytes, int position, int limit) {
     this.bytes = bytes;
     this.position = position;
     this.limit = limit;
@@ -102,9 +102,9 @@ public final class Forwards {
 
   /// Returns a reader of the next delimited value. This reader continues after that value, however
   /// much of it the returned reader consumes.
-  public Forwards nested() throws IOException {
+  public WireReader nested() throws IOException {
     int from = take((int) varint());
-    return new Forwards(bytes, from, position);
+    return new WireReader(bytes, from, position);
   }
 
   /// Limits reading to the next delimited value. Unlike [#nested], it allocates nothing.
