@@ -450,8 +450,7 @@ public final class NodeLoop implements AutoCloseable {
     return security().saved().handle((_, failure) -> failureText(failure));
   }
 
-  /// Returns a failure's message, or an empty string for no failure. The two methods above report
-  /// errors as strings for compatibility.
+  /// Returns a failure's message, or an empty string for no failure.
   private static String failureText(@Nullable Throwable failure) {
     return switch (failure) {
       case null -> "";

@@ -49,8 +49,8 @@ public record ProtocolRange(int lowest, int highest) {
     return common.highest;
   }
 
-  /// Returns whether the member supports version 3, as releases from 0.8 on do. In that version, a
-  /// majority for replicated data consists of the store's voters.
+  /// Returns whether the member supports version 3. In that version, a majority for replicated data
+  /// consists of the store's voters.
   public boolean hasVersion3() {
     return lowest <= 3 && highest >= 3;
   }

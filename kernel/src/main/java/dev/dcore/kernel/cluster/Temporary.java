@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The tag that marks a member as temporary, such as `dcore.temporary=3600s`. Its value is how long
 /// the member may be gone before it is written off. Being a tag, it is stored, forwarded and shown
-/// by members of every release.
+/// by every member.
 @Internal
 public final class Temporary {
   public static final String TAG = "dcore.temporary";

@@ -44,8 +44,8 @@ import org.jspecify.annotations.NullMarked;
 // - A leader appends a client's command only behind its predecessor. The client learns of a lost
 //   command after it has sent the next, so it cannot keep the order alone.
 // - The calls and replies of one turn share a frame, once a busy peer has offered to read such
-//   batches. Older members would drop a batch. The offer travels on the stream and ends with its
-//   process, so it does not depend on gossip.
+//   batches. The offer travels on the stream and ends with its process, so it does not depend on
+//   gossip.
 // - Each command has its own log entry, and entries share messages and syncs. Revisions, lease and
 //   session ids, fencing tokens and the positions that state machines see are log indexes. Applying
 //   a command costs several times as much as its entry, so shared entries would save little.
@@ -55,7 +55,7 @@ import org.jspecify.annotations.NullMarked;
 // - Unmarked voters that stop beside running learners keep their votes. A replacement and a stop
 //   for the night have the same events. Keeping the votes loses no write in either.
 // - A takeover begins a new era, like a restore. Old voters that return would otherwise form their
-//   majority again. Every release since 0.4 stops at a later era.
+//   majority again. A replica stops when it learns of a later era.
 // - Log files are allocated in advance, and never recycled. They read as zeros, so
 //   recovery can tell a torn write from damage. Otherwise most power losses would leave replicas
 //   unable to vote. See docs/reference/log.md#recovery.

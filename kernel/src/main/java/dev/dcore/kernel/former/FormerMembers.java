@@ -256,7 +256,7 @@ public final class FormerMembers {
     reviewIn(0);
   }
 
-  /// Also marks the member as having left, which members of earlier releases understand.
+  /// Also marks the member as having left, for members that know nothing of write-offs.
   private void announce(Departure departure, String by, boolean byOperator) {
     followers.forceLeave(departure.id());
     if (announced.add(departure.id())) {

@@ -11,8 +11,7 @@ package dev.dcore.kernel.former;
 // - A temporary member that is written off without a hand-over leaves the quorums, but is not
 //   forgotten yet. It may only be cut off, and time alone should not discard what it wrote
 //   meanwhile.
-// - Ages and write-offs travel in their own messages, to three fixed peers. Older members could not
-//   forward them inside the member list, and would compute other digests. Fixed peers need no idle
-//   traffic.
+// - Ages and write-offs travel in their own messages, to three fixed peers. Inside the member list,
+//   they would change its digests. Fixed peers need no idle traffic.
 // - The instances of a written-off agent move to another key before they are deleted. The agent has
 //   no copy from which to restore them if it returns.

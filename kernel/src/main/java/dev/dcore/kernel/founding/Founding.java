@@ -271,7 +271,7 @@ public final class Founding implements Service {
     }
     Member local = host.member(self);
     if (local != null && local.temporary()) {
-      // No release proposes a node that expects nobody as a voter. It still learns the decision.
+      // A node that expects nobody is never proposed as a voter. It still learns the decision.
       state = state.expecting(0);
       saved = state;
     }

@@ -27,8 +27,8 @@ public record ClusterIds(List<Long> all) {
   /// The value for a node that belongs to no cluster yet.
   public static final ClusterIds NONE = new ClusterIds(List.of());
 
-  /// Listed among the former ids of an established cluster. Real ids are odd. Older releases keep
-  /// the lowest ids, so they store this mark and pass it on.
+  /// Listed among the former ids of an established cluster. Real ids are odd. It is the lowest
+  /// possible id, so a peer that keeps only the lowest ids passes it on too.
   private static final long ESTABLISHED = Long.MIN_VALUE;
 
   /// @throws IllegalArgumentException if there are too many ids, or one is 0

@@ -9,7 +9,7 @@ import java.util.Arrays;
 /// ```text
 /// offset  0          24
 ///         +----------+-------------+
-///         | identity | cluster ids |      absent in directories of older releases
+///         | identity | cluster ids |      absent until the node has joined a cluster
 ///         +----------+-------------+
 /// ```
 @Internal

@@ -18,9 +18,9 @@ import java.util.List;
 /// iteration (*turn*) of the event loop ends, and are then sent in one frame. This requires that
 /// the peer supports [ClientMessage.Batch].
 ///
-/// Releases up to 0.4 would drop a batch, so a node must first announce that it accepts batches.
-/// This announcement is called an *offer*. A busy node puts it in front of its ordinary messages,
-/// as an extra field that decoders skip. Sending a batch counts as an offer too.
+/// A node must first announce that it accepts batches. This announcement is called an *offer*. A
+/// busy node puts it in front of its ordinary messages, as an extra field that decoders skip.
+/// Sending a batch counts as an offer too.
 ///
 /// ```text
 ///   0x70 (field 14, varint) | 0x01 | message
@@ -53,8 +53,8 @@ final class CallOutbox {
 
   private static final byte[] OFFER = {14 << 3, 1};
 
-  /// Identifies the process that made an offer. The offer applies only to that process, because a
-  /// later process at the same address may run an older release.
+  /// Identifies the process that made an offer. The offer applies only to that process, not to a
+  /// later one at the same address.
   private record Offer(NodeId sender, long boot) {}
 
   /// The messages that wait for one peer; never empty.

@@ -109,9 +109,9 @@ final class ClusterIdGuard {
     return current == 0;
   }
 
-  /// Restores the saved cluster id. A data directory written by an older release lists members but
-  /// has no cluster id, so one is derived from the lowest member id. Members usually derive the
-  /// same id, and otherwise converge on one soon.
+  /// Restores the saved cluster id. If the data directory lists members but has no cluster id, one
+  /// is derived from the lowest member id. Members usually derive the same id, and otherwise
+  /// converge on one soon.
   ///
   /// @param mayBringStore whether the node is a voter, or awaits its voters. See also
   ///   [#onAwaitingBootstrap]

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Additional fields of a join request or a welcome, from which [ClusterIdGuard] decides whether
-/// two clusters may merge. They follow the message's own fields, and older releases skip them.
+/// two clusters may merge. They follow the message's own fields, and the message's decoder skips
+/// them.
 ///
 /// A join request with an introduction is a *conditional* offer to switch clusters. Its `comesOver`
 /// is false, so a node that cannot check the conditions refuses it.
@@ -18,8 +19,7 @@ import java.util.Optional;
 /// @param seeds the joiner's seeds, which tell a recreated seed whether the two were configured for
 ///   the same cluster
 record Introduction(ClusterIds ids, Optional<String> addressee, List<Address> seeds) {
-  /// An addressee that is no member's name. Only a recreated seed accepts such an offer, and
-  /// release 0.6, which skips the seeds, refuses it.
+  /// An addressee that is no member's name. Only a recreated seed accepts such an offer.
   static final Optional<String> RECREATED_SEED = Optional.of("?");
 
   static final RecordCodec<Introduction> CODEC =

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 /// a reached address ([#isAlias]).
 final class SeedCheck {
   /// The subject of a probe request, which normally selects the receiver's handler. No node has a
-  /// handler for this subject, so nodes of every release reply with a rejection. That reply carries
-  /// the seed's node id, which is all that the probe needs.
+  /// handler for this subject, so every node replies with a rejection. That reply carries the
+  /// seed's node id, which is all that the probe needs.
   private static final String SUBJECT = "seed-check";
 
   private static final long PROBE_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();

@@ -24,7 +24,7 @@ public sealed interface GroupRequest {
 
   /// Like [TakeNotices], for a caller that has memory for about `bytesMax` of notices. If the next
   /// one is larger, it stays at the replica, and the answer is [GroupAnswer.NoticeTooLarge]. An
-  /// upstream of release 0.6 ignores the limit.
+  /// upstream may ignore the limit.
   record TakeNoticesUpTo(long watch, long bytesMax) implements GroupRequest {}
 
   record EndWatch(long watch) implements GroupRequest {}

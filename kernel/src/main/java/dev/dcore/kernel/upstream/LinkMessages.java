@@ -40,7 +40,7 @@ final class LinkMessages {
 
   record Receive(long link) implements Request {}
 
-  /// Needs no link. Release 0.6 rejects it.
+  /// Needs no link.
   record Confirm(long link) implements Request {}
 
   record Welcome(StoreEra store, ReplicaStatus status) {}

@@ -323,10 +323,7 @@ final class ReplicaSearch {
       Member member = host.member(each.getKey());
       ErrorCode code = each.getValue().code();
       if (member != null && member.state().participates() && code != ErrorCode.NOT_FOUND) {
-        return member.name()
-            + (code == ErrorCode.UNSUPPORTED
-                ? " runs a release before 0.6: upgrade the members that hold the store"
-                : " cannot serve it: " + each.getValue().sentence());
+        return member.name() + " cannot serve it: " + each.getValue().sentence();
       }
     }
     return "has found no member with one: "

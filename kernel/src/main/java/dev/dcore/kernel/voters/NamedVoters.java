@@ -161,7 +161,7 @@ public final class NamedVoters implements Service {
     return leads ? list : VoterList.NONE;
   }
 
-  /// Handles a leader's announcement. A leader of release 0.7 announces [VoterList#NONE].
+  /// Handles a leader's announcement. It is [VoterList#NONE] if the leader sent no list.
   public void onAnnounced(VoterList announced) {
     informed = true;
     learn(announced.voters());

@@ -5,7 +5,7 @@ import dev.dcore.kernel.identity.Metadata;
 import java.util.Map;
 
 /// The tags that an option without a value sets. Being tags, they are stored, forwarded and shown
-/// by members of every release.
+/// by every member.
 public enum Flag {
   /// The member's disk outlasts any stop.
   LASTING("dcore.lasting", "true"),

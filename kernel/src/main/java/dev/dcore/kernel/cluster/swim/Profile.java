@@ -12,7 +12,7 @@ import dev.dcore.kernel.transport.Address;
 /// @param draining whether the member declines new work because it intends to leave
 /// @param protocol the protocol versions that it supports
 /// @param coordinator the system that holds the member's keys and locks. It is empty if the member
-///   can run beside any, or runs a release before 0.8
+///   can run beside any, or names none
 @Internal
 public record Profile(
     String name,

@@ -141,7 +141,7 @@ public sealed interface SwimMessage {
 
   /// Refuses a joining node.
   ///
-  /// @param seed the address of the member that refuses. Older releases omit it
+  /// @param seed the address of the member that refuses, if it has sent one
   /// @param reason an error message for the operator of the joining node
   /// @param foreign whether the seed belongs to another cluster
   /// @param permanent whether the node must change its options before this cluster admits it
