@@ -48,6 +48,20 @@ final class AssertionsTest {
   }
 
   @Test
+  void aStepCannotEndWithACandidateThatVotedForAnother() {
+    replica.checkInvariants();
+    replica.setTermAndVote(TERM, OTHER);
+    replica.become(Role.CANDIDATE, NodeId.NONE);
+
+    stops("must have voted for itself", replica::checkInvariants);
+  }
+
+  @Test
+  void aFollowerTakesNoStepOfALeader() {
+    stops("only the leader", replica::checkLeads);
+  }
+
+  @Test
   void aNodeVotesOnceInATerm() {
     replica.setTermAndVote(TERM, OTHER);
 
