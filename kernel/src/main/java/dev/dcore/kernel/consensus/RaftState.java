@@ -228,9 +228,7 @@ final class RaftState {
   /// Sends a message. While the ballot is lost, messages that depend on durable state are dropped,
   /// except for replies to other recovering nodes.
   void send(NodeId to, RaftMessage message) {
-    // `requiredDurability` names the state that must be durable before the message is sent.
-    // `TailIs` is the
-    // reply to a recovering node.
+    // `TailIs` is the reply to a recovering node.
     boolean allowed =
         message.requiredDurability() == Durability.NOTHING || message instanceof RaftMessage.TailIs;
     if (allowed || !ballot.lost()) {

@@ -64,7 +64,6 @@ import org.jspecify.annotations.Nullable;
 /// which opens on the first request and exchanges no messages.
 final class GroupPart
     implements Part, GroupReplica.Outputs, LeaderExitDetector.Outputs, NamedVoters.Replica {
-
   private final Loop loop;
   private final NodeConfig config;
   private final SharedDisk disk;
@@ -131,7 +130,6 @@ final class GroupPart
     this.state = state;
     this.swim = swim;
     this.router = router;
-
     this.choices = choices;
     this.steps = steps;
     this.peers = new GroupPeers(swim);
@@ -192,7 +190,6 @@ final class GroupPart
 
   private Downstreams downstreams(Host host, ReopeningReplica served) {
     if (downstreams == null) {
-
       downstreams =
           new Downstreams(
               host, this::toReplica, served::servedEra, calls.openRelay(), electionNanos());

@@ -97,7 +97,6 @@ final class StoreCalls {
   /// @param hasReplica whether this node serves calls itself, or through an upstream
   void startClient(boolean hasReplica, List<NodeId> voters) {
     if (client == null) {
-
       client =
           new StoreClients(
               random -> new Client(hasReplica, random, router::nextRequest, group.electionNanos()),

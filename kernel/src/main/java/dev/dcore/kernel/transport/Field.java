@@ -13,8 +13,7 @@ import java.util.function.ToLongFunction;
 /// format. A field has a number, a wire type and an accessor. This file defines the scalar fields;
 /// fields that contain nested records are defined in [RecordCodec].
 ///
-/// `WireReader` is the input reader. `WireWriter` is an output buffer that is filled from its end,
-/// so a field writes its value first and its tag last.
+/// A [WireWriter] is filled from its end, so a field writes its value first and its tag last.
 abstract class Field<T> {
   /// The highest field number. It is small because a decoder allocates arrays indexed by field
   /// number.
