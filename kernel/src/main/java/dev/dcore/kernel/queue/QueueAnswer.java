@@ -19,9 +19,12 @@ public sealed interface QueueAnswer {
   /// @param nowNanos the time of the answer
   /// @param nextNanos the time at which the next job will be due. It is 0 if `jobs` is not empty,
   ///   or if there is no next job
+  /// @param combines whether the store has executed any acknowledgement in the take. If false, the
+  ///   worker must send it again as a separate command
   /// @hidden
   @Internal
-  record Taken(long nowNanos, List<QueuedJob> jobs, long nextNanos) implements QueueAnswer {
+  record Taken(long nowNanos, List<QueuedJob> jobs, long nextNanos, boolean combines)
+      implements QueueAnswer {
     public Taken {
       jobs = List.copyOf(jobs);
     }
@@ -53,6 +56,18 @@ public sealed interface QueueAnswer {
     public Queues {
       queues = List.copyOf(queues);
     }
+  }
+
+  /// The last failures of some jobs. Jobs without one are omitted.
+  ///
+  /// @hidden
+  @Internal
+  record Failures(List<Failure> failures) implements QueueAnswer {
+    public Failures {
+      failures = List.copyOf(failures);
+    }
+
+    public record Failure(long job, String text) {}
   }
 
   /// The number of jobs in each [QueuedJob.State] of one queue.

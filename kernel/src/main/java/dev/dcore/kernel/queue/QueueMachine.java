@@ -22,15 +22,14 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of job queues. A worker takes a job and must finish it within a visibility
 /// timeout, or another worker gets it. After its last attempt a job is *dead*, and stays until a
 /// user retries it, deletes it or puts its id again.
 ///
-/// It applies [QueueCommand]s and [QueueCancellation]s, answers [QueueQuestion]s, and returns
-/// [QueueAnswer]s. [QueueMessages] encodes them all.
+/// It applies [QueueCommand]s, answers [QueueQuestion]s, and returns [QueueAnswer]s.
+/// [QueueMessages] encodes them all.
 @Internal
 public final class QueueMachine implements StateMachine, Metered {
   /// The name of this state machine. Users' state machines cannot have names that start with a dot,
@@ -57,8 +56,8 @@ public final class QueueMachine implements StateMachine, Metered {
   private static final int JOBS_PER_PAGE = 1_000;
   private static final int QUEUES_PER_PAGE = 1_000;
 
-  /// The version that introduced [QueueCancellation].
-  private static final int CANCELLATIONS_VERSION = 2;
+  /// The version that introduced [QueueCommand.GiveBack] and [QueueCommand.Clear].
+  private static final int GIVE_BACK_VERSION = 2;
 
   private static final String COMMAND = "a command to a queue";
 
@@ -69,12 +68,12 @@ public final class QueueMachine implements StateMachine, Metered {
 
   @Override
   public int version() {
-    return CANCELLATIONS_VERSION;
+    return GIVE_BACK_VERSION;
   }
 
   @Override
   public int versionOf(byte[] command) {
-    return isCancellation(command) ? CANCELLATIONS_VERSION : 1;
+    return QueueMessages.isGiveBackOrClear(command) ? GIVE_BACK_VERSION : 1;
   }
 
   @Override
@@ -109,39 +108,15 @@ public final class QueueMachine implements StateMachine, Metered {
     }
   }
 
-  private static boolean isCancellation(byte[] command) {
-    return command.length > 0
-        && QueueMessages.CANCELLATIONS.table().knows(Byte.toUnsignedInt(command[0]));
-  }
-
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
     if (Arrays.equals(command, OlderIds.SWEEP)) {
       OlderIds.sweep(state);
       return new byte[0];
     }
-    QueueState queues = new QueueState(state);
-    if (isCancellation(command)) {
-      return QueueMessages.ANSWERS.encode(
-          switch (QueueMessages.CANCELLATIONS.decodeOrThrow(
-              command, COMMAND, UnknownCommand::new)) {
-            case QueueCancellation.GiveBack giveBack -> queues.giveBack(giveBack);
-            case QueueCancellation.Clear clear -> queues.clear(clear);
-          });
-    }
-    // A take can also acknowledge the worker's previous job. That acknowledgement is ignored while
-    // any replica runs release 0.4 or earlier, or if it has bypassed the audit log.
-    Optional<AckAndTake> combined = AckAndTake.decode(command);
     QueueCommand decoded =
-        combined.isPresent()
-            ? combined.get().take()
-            : QueueMessages.COMMANDS.decodeOrThrow(command, COMMAND, UnknownCommand::new);
-    if (decoded instanceof QueueCommand.Take take
-        && StoreVersion.of(state) >= StoreVersion.ACK_AND_TAKE
-        && combined.filter(AckAndTake::needsAudit).isEmpty()) {
-      combined.flatMap(AckAndTake::ack).ifPresent(queues::ack);
-      return AckAndTake.ANSWERS.encode(new AckAndTake.Answer(queues.take(take), true));
-    }
+        QueueMessages.COMMANDS.decodeOrThrow(command, COMMAND, UnknownCommand::new);
+    QueueState queues = new QueueState(state);
     return QueueMessages.ANSWERS.encode(
         switch (decoded) {
           case QueueCommand.Put put -> queues.put(put);
@@ -149,9 +124,11 @@ public final class QueueMachine implements StateMachine, Metered {
           case QueueCommand.Ack ack -> queues.ack(ack);
           case QueueCommand.Release release -> queues.release(release);
           case QueueCommand.Fail fail -> queues.fail(fail);
+          case QueueCommand.GiveBack giveBack -> queues.giveBack(giveBack);
           case QueueCommand.Extend extend -> queues.extend(extend);
           case QueueCommand.Retry retry -> queues.retry(retry);
           case QueueCommand.Delete delete -> queues.delete(delete);
+          case QueueCommand.Clear clear -> queues.clear(clear);
         });
   }
 
@@ -166,13 +143,12 @@ public final class QueueMachine implements StateMachine, Metered {
     QueueQuestion decoded =
         QueueMessages.QUESTIONS.decodeOrThrow(
             question, "a question about queues", UnknownQuery::new);
-    return switch (decoded) {
-      case QueueQuestion.Jobs jobs -> QueueMessages.ANSWERS.encode(jobs(jobs, state, nowNanos));
-      case QueueQuestion.Queues queues ->
-          QueueMessages.ANSWERS.encode(queues(queues, state, nowNanos));
-      case QueueQuestion.Failures failures ->
-          QueueMessages.FAILURES.encode(failures(failures, state, nowNanos));
-    };
+    return QueueMessages.ANSWERS.encode(
+        switch (decoded) {
+          case QueueQuestion.Jobs jobs -> jobs(jobs, state, nowNanos);
+          case QueueQuestion.Queues queues -> queues(queues, state, nowNanos);
+          case QueueQuestion.Failures failures -> failures(failures, state, nowNanos);
+        });
   }
 
   /// Validates the queue name in a query, and returns it.
@@ -184,16 +160,16 @@ public final class QueueMachine implements StateMachine, Metered {
     return queue;
   }
 
-  private static JobFailures failures(
+  private static QueueAnswer failures(
       QueueQuestion.Failures question, StateHistory state, long nowNanos) throws UnknownQuery {
     String queue = validQueueName(question.queue());
-    return new JobFailures(
+    return new QueueAnswer.Failures(
         question.jobs().stream()
             .limit(JOBS_PER_PAGE)
             .flatMap(
                 job ->
                     QueueState.lastFailure(state, queue, job, nowNanos).stream()
-                        .map(text -> new JobFailures.Failure(job, text)))
+                        .map(text -> new QueueAnswer.Failures.Failure(job, text)))
             .toList());
   }
 
@@ -254,19 +230,10 @@ public final class QueueMachine implements StateMachine, Metered {
       return StoreVersion.of(state) >= StoreVersion.OLDER_JOB_IDS ? Refusal.NONE : NOT_UPGRADED;
     }
     try {
-      return isCancellation(command)
-          ? refusalOf(QueueMessages.CANCELLATIONS.decode(command), state)
-          : refusalOf(QueueMessages.COMMANDS.decode(command), state);
+      return refusalOf(QueueMessages.COMMANDS.decode(command), state);
     } catch (MalformedFrame e) {
       return new Refusal(ErrorCode.UNSUPPORTED, COMMAND + " cannot be read: " + e.reason());
     }
-  }
-
-  private static Refusal refusalOf(QueueCancellation decoded, StateReader state) {
-    Refusal nameRefusal = invalid(NamedRules.name("a queue's name", decoded.queue()));
-    return nameRefusal.isEmpty() && decoded instanceof QueueCancellation.GiveBack giveBack
-        ? invalid(NamedRules.time("a delay", 0, giveBack.delayNanos()))
-        : nameRefusal;
   }
 
   private static Refusal refusalOf(QueueCommand decoded, StateReader state) {
@@ -285,7 +252,8 @@ public final class QueueMachine implements StateMachine, Metered {
       case QueueCommand.Fail fail -> refusal(fail, state);
       case QueueCommand.Extend extend ->
           invalid(NamedRules.time("the visibility timeout", 1, extend.nanos()));
-      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _ -> Refusal.NONE;
+      case QueueCommand.GiveBack back -> invalid(NamedRules.time("a delay", 0, back.delayNanos()));
+      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _, QueueCommand.Clear _ -> Refusal.NONE;
     };
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.queue;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 
@@ -8,9 +9,13 @@ import dev.dcore.kernel.transport.RecordCodec;
 ///
 /// Type codes and field numbers may be added, but never changed. A record that is registered with
 /// `plain` takes its field numbers from the order of its components, so new components must go at
-/// the end. [AckAndTake] adds extra fields to the `Take` command and to its answer.
+/// the end. The records of a busy worker and producer have explicit schemas, which are faster.
 @Internal
 public final class QueueMessages {
+  private static final int TAKE_CODE = 2;
+  private static final int GIVE_BACK_CODE = 8;
+  private static final int CLEAR_CODE = 9;
+
   static final RecordCodec<QueuedJob> JOB =
       RecordCodec.<QueuedJob>of("job")
           .number(1, QueuedJob::number)
@@ -33,9 +38,6 @@ public final class QueueMessages {
                       in.number(7),
                       in.number(8)));
 
-  private static final RecordCodec<Long> NUMBER =
-      RecordCodec.<Long>of("number").number(1, number -> number).build(in -> in.number(1));
-
   private static final RecordCodec<QueueCommand.Put> PUT =
       RecordCodec.<QueueCommand.Put>of("put")
           .text(1, QueueCommand.Put::queue)
@@ -53,7 +55,18 @@ public final class QueueMessages {
           .text(1, QueueCommand.Take::queue)
           .number(2, QueueCommand.Take::max)
           .number(3, QueueCommand.Take::nanos)
-          .build(in -> new QueueCommand.Take(in.text(1), in.integer(2), in.number(3)));
+          .number(4, QueueCommand.Take::ackNumber)
+          .number(5, QueueCommand.Take::ackTaken)
+          .flag(6, QueueCommand.Take::needsAudit)
+          .build(
+              in ->
+                  new QueueCommand.Take(
+                      in.text(1),
+                      in.integer(2),
+                      in.number(3),
+                      in.number(4),
+                      in.number(5),
+                      in.flag(6)));
 
   private static final RecordCodec<QueueCommand.Ack> ACK =
       RecordCodec.<QueueCommand.Ack>of("ack")
@@ -65,28 +78,23 @@ public final class QueueMessages {
   public static final MessageTable.Typed<QueueCommand> COMMANDS =
       new MessageTable.Builder<QueueCommand>()
           .add(1, QueueCommand.Put.class, PUT)
-          .add(2, QueueCommand.Take.class, TAKE)
+          .add(TAKE_CODE, QueueCommand.Take.class, TAKE)
           .add(3, QueueCommand.Ack.class, ACK)
           .plain(4, "release", QueueCommand.Release.class)
           .plain(5, "extend", QueueCommand.Extend.class)
           .plain(6, "retry", QueueCommand.Retry.class)
           .plain(7, "delete", QueueCommand.Delete.class)
+          .plain(GIVE_BACK_CODE, "give back", QueueCommand.GiveBack.class)
+          .plain(CLEAR_CODE, "clear", QueueCommand.Clear.class)
           .plain(10, "fail", QueueCommand.Fail.class)
           // Type code 127 is reserved for OlderIds.SWEEP.
-          .typed();
-
-  /// The type codes here must not collide with those in [#COMMANDS].
-  public static final MessageTable.Typed<QueueCancellation> CANCELLATIONS =
-      new MessageTable.Builder<QueueCancellation>()
-          .plain(8, "give back", QueueCancellation.GiveBack.class)
-          .plain(9, "clear", QueueCancellation.Clear.class)
           .typed();
 
   public static final MessageTable.Typed<QueueQuestion> QUESTIONS =
       new MessageTable.Builder<QueueQuestion>()
           .plain(1, "jobs", QueueQuestion.Jobs.class)
           .plain(2, "queues", QueueQuestion.Queues.class)
-          .plain(3, "failures", QueueQuestion.Failures.class, NUMBER)
+          .plain(3, "failures", QueueQuestion.Failures.class)
           .typed();
 
   public static final MessageTable.Typed<QueueAnswer> ANSWERS =
@@ -105,7 +113,11 @@ public final class QueueMessages {
                   .number(1, QueueAnswer.Taken::nowNanos)
                   .list(2, JOB, QueueAnswer.Taken::jobs)
                   .number(3, QueueAnswer.Taken::nextNanos)
-                  .build(in -> new QueueAnswer.Taken(in.number(1), in.list(2, JOB), in.number(3))))
+                  .flag(4, QueueAnswer.Taken::combines)
+                  .build(
+                      in ->
+                          new QueueAnswer.Taken(
+                              in.number(1), in.list(2, JOB), in.number(3), in.flag(4))))
           .add(
               3,
               QueueAnswer.Changed.class,
@@ -114,13 +126,26 @@ public final class QueueMessages {
                   .build(in -> new QueueAnswer.Changed(in.integer(1))))
           .plain(4, "jobs", QueueAnswer.Jobs.class, JOB)
           .plain(5, "queues", QueueAnswer.Queues.class)
+          .plain(6, "failures", QueueAnswer.Failures.class)
           .typed();
 
-  /// Encodes the answer to [QueueQuestion.Failures]. That answer is not a [QueueAnswer], because a
-  /// new subtype would break users' exhaustive switches. Its type code continues the numbering of
-  /// [#ANSWERS].
-  public static final MessageTable.Typed<JobFailures> FAILURES =
-      new MessageTable.Builder<JobFailures>().plain(6, "failures", JobFailures.class).typed();
-
   private QueueMessages() {}
+
+  /// Returns whether the bytes encode a take. Unlike decoding, this never copies a job's body.
+  public static boolean isTake(byte[] command) {
+    return command.length > 0 && command[0] == TAKE_CODE;
+  }
+
+  static boolean isGiveBackOrClear(byte[] command) {
+    return command.length > 0 && (command[0] == GIVE_BACK_CODE || command[0] == CLEAR_CODE);
+  }
+
+  /// Clears [QueueCommand.Take#needsAudit] in a take. Other commands are returned unchanged.
+  public static byte[] audited(byte[] command) throws MalformedFrame {
+    return isTake(command) && COMMANDS.decode(command) instanceof QueueCommand.Take take
+        ? COMMANDS.encode(
+            new QueueCommand.Take(
+                take.queue(), take.max(), take.nanos(), take.ackNumber(), take.ackTaken(), false))
+        : command;
+  }
 }

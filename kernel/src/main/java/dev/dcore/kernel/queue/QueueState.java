@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// key                           value
 /// j queue 00 number:8           a job                                       (QueuedJob)
 /// p queue 00 number:8           a large job's changing fields, as a QueuedJob without id and body.
-///                               They override those under j. Written only after all replicas
-///                               run a release later than 0.4
+///                               They override those under j. Written from command version 6 on
 /// o queue 00 last:1 due:8 number:8     01 while the job is taken. These keys are the order index:
 ///                                      workers get jobs in this order. `last` is 01 if no
 ///                                      attempts are left
@@ -296,7 +295,12 @@ final class QueueState {
     return new QueueAnswer.Added(number, true);
   }
 
-  QueueAnswer.Taken take(QueueCommand.Take take) {
+  QueueAnswer take(QueueCommand.Take take) {
+    // The acknowledgement is ignored before command version 6, or if it has bypassed the audit log.
+    boolean combines = StoreVersion.of(state) >= StoreVersion.ACK_AND_TAKE && !take.needsAudit();
+    if (combines) {
+      take.ack().ifPresent(this::ack);
+    }
     String queue = take.queue();
     long now = state.nowNanos();
     int max = Math.clamp(take.max(), 1, CHANGED_MAX);
@@ -306,14 +310,15 @@ final class QueueState {
     // A worker of the earlier era may still run a job that it took after the backup.
     long fromNanos = GrantDelay.jobsFromNanos(state, take.nanos());
     if (now < fromNanos && jobs.stream().anyMatch(job -> job.number() < state.era())) {
-      return new QueueAnswer.Taken(now, List.of(), fromNanos);
+      return new QueueAnswer.Taken(now, List.of(), fromNanos, combines);
     }
     for (QueuedJob job : jobs) {
       QueuedJob taken = job.taken(TokenOrigin.token(state), after(now, Math.max(1, take.nanos())));
       replace(queue, job, taken);
       takenJobs.add(taken);
     }
-    return new QueueAnswer.Taken(now, takenJobs, takenJobs.isEmpty() ? earliestDueNanos(queue) : 0);
+    return new QueueAnswer.Taken(
+        now, takenJobs, takenJobs.isEmpty() ? earliestDueNanos(queue) : 0, combines);
   }
 
   /// Returns the earliest due time among the jobs that have attempts left, or 0 if there are none.
@@ -351,7 +356,7 @@ final class QueueState {
     return new QueueCommand.Release(fail.queue(), fail.number(), fail.taken(), fail.delayNanos());
   }
 
-  QueueAnswer giveBack(QueueCancellation.GiveBack back) {
+  QueueAnswer giveBack(QueueCommand.GiveBack back) {
     long due = after(state.nowNanos(), back.delayNanos());
     return change(back.queue(), back.number(), back.taken(), job -> job.givenBack(due));
   }
@@ -375,7 +380,7 @@ final class QueueState {
     return delete(delete.queue(), selectJobs(delete.queue(), delete.number()));
   }
 
-  QueueAnswer clear(QueueCancellation.Clear clear) {
+  QueueAnswer clear(QueueCommand.Clear clear) {
     List<QueuedJob> jobs = new ArrayList<>();
     KeyRange rest = KeyRange.ofPrefix(NamedRules.keys(JOB, clear.queue()));
     // Read one job at a time, because a full page of large jobs might not fit in memory.

@@ -14,9 +14,8 @@ import org.jspecify.annotations.NullMarked;
 // would need a lease per job or trusted clocks. A worker waits at its own node: waiting at the
 // leader would need calls that survive a failover.
 //
-// A worker acknowledges a job and takes the next in one command. With older replicas, it pipelines
-// two commands. A worker does not prefetch, because a job would then wait behind a slow one while
-// other workers are idle.
+// A worker acknowledges a job and takes the next in one command. It does not prefetch, because a
+// job would then wait behind a slow one while other workers are idle.
 //
 // A node follows a take beyond its timeout, and gives its jobs back if it commits late. A command
 // that cancels a take would need an id in every stored job, and new replicas.

@@ -51,12 +51,12 @@ final class RestoredJobs {
                       instanceof QueueCommand.Take take
               ? GrantDelay.endNanos(state.reader(), take.nanos())
               : 0;
-      var none = new QueueAnswer.Taken(nowNanos, List.of(), endNanos);
+      var none = new QueueAnswer.Taken(nowNanos, List.of(), endNanos, false);
       return nowNanos < endNanos
           ? new ClientReply.Answered(state.position(), QueueMessages.ANSWERS.encode(none))
           : null;
     } catch (MalformedFrame _) {
-      return null; // A cancellation has another codec.
+      return null; // The state machine refuses the command.
     }
   }
 

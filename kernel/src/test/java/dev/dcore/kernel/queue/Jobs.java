@@ -52,15 +52,6 @@ final class Jobs {
     return ((QueueAnswer.Changed) apply(seconds, command)).jobs();
   }
 
-  int changed(double seconds, QueueCancellation command) {
-    try {
-      byte[] answer = execute(seconds, QueueMessages.CANCELLATIONS.encode(command)).result();
-      return ((QueueAnswer.Changed) QueueMessages.ANSWERS.decode(answer)).jobs();
-    } catch (Exception e) {
-      throw new AssertionError(command.toString(), e);
-    }
-  }
-
   Applied.Executed execute(double seconds, byte[] command) throws Exception {
     Operation execute = Operation.Execute.once(NamedMachines.request(QueueMachine.NAME, command));
     byte[] entry = new ReplicatedEntry((long) (seconds * SECOND), execute).encode();
@@ -80,8 +71,8 @@ final class Jobs {
   }
 
   /// @param storeVersion the store version that the leader enables before the command is checked
-  Refusal refusal(QueueCancellation command, int storeVersion) throws Exception {
-    return refusalAt(storeVersion, QueueMessages.CANCELLATIONS.encode(command));
+  Refusal refusalAt(int storeVersion, QueueCommand command) throws Exception {
+    return refusalAt(storeVersion, QueueMessages.COMMANDS.encode(command));
   }
 
   Refusal refusalAt(int storeVersion, byte[] command) throws Exception {
@@ -90,9 +81,10 @@ final class Jobs {
   }
 
   List<String> failures(long job) throws Exception {
-    byte[] question = QueueMessages.QUESTIONS.encode(new QueueQuestion.Failures("q", List.of(job)));
-    return QueueMessages.FAILURES.decode(query(question)).failures().stream()
-        .map(JobFailures.Failure::text)
+    return ask(new QueueQuestion.Failures("q", List.of(job)), QueueAnswer.Failures.class)
+        .failures()
+        .stream()
+        .map(QueueAnswer.Failures.Failure::text)
         .toList();
   }
 

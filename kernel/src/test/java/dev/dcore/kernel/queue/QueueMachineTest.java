@@ -71,7 +71,7 @@ class QueueMachineTest {
   void aJobThatIsGivenBackKeepsItsLastAttempt() {
     long number = jobs.put(1, "a", 1);
     QueuedJob first = jobs.take(1, 1, 10).getFirst();
-    QueueCancellation back = new QueueCancellation.GiveBack("q", number, first.taken(), SECOND);
+    QueueCommand back = new QueueCommand.GiveBack("q", number, first.taken(), SECOND);
 
     assertEquals(1, jobs.changed(2, back));
     assertEquals(0, jobs.changed(2, back));
@@ -79,7 +79,7 @@ class QueueMachineTest {
     assertEquals(List.of(), jobs.take(2.9, 1, 10));
     assertEquals(1, jobs.take(3, 1, 10).getFirst().attempts());
     assertEquals(0, jobs.changed(4, back), "another worker has it");
-    assertEquals(2, new QueueMachine().versionOf(QueueMessages.CANCELLATIONS.encode(back)));
+    assertEquals(2, new QueueMachine().versionOf(QueueMessages.COMMANDS.encode(back)));
   }
 
   @Test
@@ -93,7 +93,7 @@ class QueueMachineTest {
     var _ = jobs.apply(1, new QueueCommand.Put("q2", "", NOTHING, 0, 1));
     long _ = jobs.put(4, "later", 1);
 
-    assertEquals(4, jobs.changed(5, new QueueCancellation.Clear("q", 3 * SECOND)));
+    assertEquals(4, jobs.changed(5, new QueueCommand.Clear("q", 3 * SECOND)));
 
     assertFalse(jobs.ack(5, taken));
     assertEquals(List.of("later"), texts(jobs.take(999, 9, 1)));

@@ -28,6 +28,7 @@ class QueueModelTest {
   private final Map<Long, QueuedJob> model = new LinkedHashMap<>();
   private long now;
   private long position;
+  private boolean combines;
 
   @Test
   @Tag("soak")
@@ -38,11 +39,13 @@ class QueueModelTest {
       model.clear();
       now = 0;
       position = 0;
+      combines = false;
       List<QueuedJob> taken =
           new ArrayList<>(List.of(new QueuedJob(9, "", new byte[0], 0, 1, 0, 0, 9)));
       for (int i = 0; i < COMMANDS; i++) {
         if (i == COMMANDS / 2) {
           jobs.allow(6);
+          combines = true;
           position++;
         }
         now += choice.below(3) * SECOND;
@@ -54,7 +57,7 @@ class QueueModelTest {
             ARRAY.matcher(expected.toString()).replaceAll(""),
             ARRAY.matcher(answer.toString()).replaceAll(""),
             "seed " + seed + ", " + command);
-        if (answer instanceof QueueAnswer.Taken(long _, List<QueuedJob> given, long _)) {
+        if (answer instanceof QueueAnswer.Taken(long _, List<QueuedJob> given, long _, boolean _)) {
           taken.addAll(given);
         }
       }
@@ -81,6 +84,7 @@ class QueueModelTest {
 
   private QueueAnswer expected(QueueCommand command) {
     return switch (command) {
+      case QueueCommand.GiveBack _, QueueCommand.Clear _ -> throw new AssertionError("never drawn");
       case QueueCommand.Put put -> {
         set(
             new QueuedJob(
@@ -121,7 +125,7 @@ class QueueModelTest {
             .toList();
     given.forEach(this::set);
     long next = given.isEmpty() && !live.isEmpty() ? live.getFirst().dueNanos() : 0;
-    return new QueueAnswer.Taken(now, given, next);
+    return new QueueAnswer.Taken(now, given, next, combines);
   }
 
   private List<QueuedJob> with(long number) {

@@ -1,6 +1,5 @@
 package dev.dcore.kernel.queue;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,18 +19,21 @@ class QueueUpgradeTest {
   private final Jobs jobs = new Jobs();
 
   @Test
-  void olderReleasesReadAPlainTakeAndItsAnswer() throws Exception {
-    var taken = new QueueAnswer.Taken(1, List.of(), 2);
-    byte[] command = AckAndTake.COMMANDS.encode(new AckAndTake(TAKE, 3, 4, true));
-    byte[] answer = AckAndTake.ANSWERS.encode(new AckAndTake.Answer(taken, true));
+  void theAcknowledgementInATakeAndItsAnswerArePinned() {
+    byte[] answer = QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 2, true));
 
-    assertEquals("020a01711001188094ebdc03200328043001", HexFormat.of().formatHex(command));
+    assertEquals(
+        "020a01711001188094ebdc03200328043001", HexFormat.of().formatHex(take(3, 4, true)));
     assertEquals("02080118022001", HexFormat.of().formatHex(answer));
-    assertEquals(TAKE, QueueMessages.COMMANDS.decode(command));
-    assertEquals(taken, QueueMessages.ANSWERS.decode(answer));
-    assertArrayEquals(
-        QueueMessages.COMMANDS.encode(TAKE),
-        AckAndTake.COMMANDS.encode(new AckAndTake(TAKE, 0, 0, false)));
+  }
+
+  private static byte[] take(long ackNumber, long ackTaken, boolean needsAudit) {
+    return QueueMessages.COMMANDS.encode(
+        new QueueCommand.Take("q", 1, TAKE.nanos(), ackNumber, ackTaken, needsAudit));
+  }
+
+  private static QueueAnswer.Taken taken(byte[] answer) throws Exception {
+    return (QueueAnswer.Taken) QueueMessages.ANSWERS.decode(answer);
   }
 
   /// The first job is due again, so the take would get it if it came before the acknowledgement.
@@ -44,11 +46,11 @@ class QueueUpgradeTest {
     long receipt = jobs.take(1, 1, 1).getFirst().taken() + wrong;
     long second = jobs.put(3, "b", 5);
 
-    byte[] command = AckAndTake.COMMANDS.encode(new AckAndTake(TAKE, first, receipt, false));
-    var answer = AckAndTake.ANSWERS.decode(jobs.execute(4, command).result());
+    byte[] command = take(first, receipt, false);
+    var answer = taken(jobs.execute(4, command).result());
 
     assertEquals(version == 6, answer.combines());
-    assertEquals(acks ? second : first, answer.taken().jobs().getFirst().number());
+    assertEquals(acks ? second : first, answer.jobs().getFirst().number());
   }
 
   /// An older agent passes a client's command on unchanged.
@@ -58,11 +60,11 @@ class QueueUpgradeTest {
     jobs.allow(6);
     long _ = jobs.put(1, "a", 5);
     QueuedJob job = jobs.take(1, 1, 1).getFirst();
-    byte[] sent = AckAndTake.COMMANDS.encode(new AckAndTake(TAKE, job.number(), job.taken(), true));
+    byte[] sent = take(job.number(), job.taken(), true);
 
-    byte[] answer = jobs.execute(1, audits ? AckAndTake.audited(sent) : sent).result();
+    byte[] answer = jobs.execute(1, audits ? QueueMessages.audited(sent) : sent).result();
 
-    assertEquals(audits, AckAndTake.ANSWERS.decode(answer).combines());
+    assertEquals(audits, taken(answer).combines());
     assertEquals(!audits, jobs.ack(1, job));
   }
 
@@ -73,7 +75,7 @@ class QueueUpgradeTest {
 
     byte[] answer = jobs.execute(1, HexFormat.of().parseHex("020a017110011801220178")).result();
 
-    assertEquals(1, AckAndTake.ANSWERS.decode(answer).taken().jobs().size());
+    assertEquals(1, taken(answer).jobs().size());
   }
 
   @Test
@@ -96,8 +98,7 @@ class QueueUpgradeTest {
     long _ = jobs.put(1, LARGE, 5);
     QueuedJob job = jobs.take(1, 1, 1).getFirst();
 
-    byte[] clear =
-        QueueMessages.CANCELLATIONS.encode(new QueueCancellation.Clear("q", Long.MAX_VALUE));
+    byte[] clear = QueueMessages.COMMANDS.encode(new QueueCommand.Clear("q", Long.MAX_VALUE));
 
     assertEquals(
         3, jobs.execute(1, clear).written().stream().filter(each -> each.tombstone()).count());

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.wire;
 
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.queue.QueuedJob;
@@ -28,13 +27,8 @@ public final class QueueSamples {
     all.put("extend", new QueueCommand.Extend("jobs", 300, 305, SECOND));
     all.put("retry", new QueueCommand.Retry("jobs", 300));
     all.put("delete", new QueueCommand.Delete("jobs", 300));
-    return all;
-  }
-
-  public static Map<String, QueueCancellation> cancellations() {
-    Map<String, QueueCancellation> all = new LinkedHashMap<>();
-    all.put("give-back", new QueueCancellation.GiveBack("jobs", 300, 305, SECOND));
-    all.put("clear", new QueueCancellation.Clear("jobs", SECOND));
+    all.put("give-back", new QueueCommand.GiveBack("jobs", 300, 305, SECOND));
+    all.put("clear", new QueueCommand.Clear("jobs", SECOND));
     return all;
   }
 
@@ -50,10 +44,13 @@ public final class QueueSamples {
     QueueAnswer.Counts counts = new QueueAnswer.Counts("jobs", 1, 2, 3, 4, true);
     Map<String, QueueAnswer> all = new LinkedHashMap<>();
     all.put("added", new QueueAnswer.Added(300, true));
-    all.put("taken", new QueueAnswer.Taken(SECOND, List.of(JOB, JOB), 2 * SECOND));
+    all.put("taken", new QueueAnswer.Taken(SECOND, List.of(JOB, JOB), 2 * SECOND, false));
     all.put("changed", new QueueAnswer.Changed(3));
     all.put("jobs", new QueueAnswer.Jobs(SECOND, List.of(JOB, JOB), BODY));
     all.put("queues", new QueueAnswer.Queues(List.of(counts, counts), true));
+    all.put(
+        "failures",
+        new QueueAnswer.Failures(List.of(new QueueAnswer.Failures.Failure(300, "gone"))));
     return all;
   }
 }

@@ -21,14 +21,9 @@ import org.slf4j.LoggerFactory;
 record LateTakes(JobPort port, Scheduler scheduler) implements UndoableCommands.Undo {
   private static final Logger LOG = LoggerFactory.getLogger(LateTakes.class);
 
-  /// The type code of a `Take` command, which is its first byte. Checking this byte avoids decoding
-  /// every command, which would copy job bodies.
-  private static final int TAKE =
-      QueueMessages.COMMANDS.table().typeOf(new QueueCommand.Take("", 1, 1));
-
   @Override
   public boolean appliesTo(byte[] command) {
-    return command.length > 0 && command[0] == TAKE;
+    return QueueMessages.isTake(command);
   }
 
   /// Returns the jobs to their queue. It retries only until the visibility timeout expires, because

@@ -4,10 +4,7 @@ import static dev.dcore.node.base.CallFuture.handedOut;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueuedJob;
 import dev.dcore.node.JobOptions;
@@ -37,10 +34,6 @@ final class StoreJobs implements JobPort {
   private final Watcher watcher;
   private final Map<String, WaitQueue> waitQueues = new ConcurrentHashMap<>();
 
-  /// Whether the store supports acknowledging one job and taking the next in a single command. Each
-  /// reply to an `AckAndTake` command updates this flag.
-  private volatile boolean supportsAckAndTake;
-
   /// The line of local workers that wait on one queue. The worker that holds the lock watches the
   /// queue.
   private static final class WaitQueue {
@@ -58,7 +51,7 @@ final class StoreJobs implements JobPort {
   /// Creates an instance with a custom way of waiting for jobs.
   ///
   /// @param needsAudit true if the calls go through an agent, which must record acknowledgements in
-  ///   its audit log; see [AckAndTake#needsAudit]
+  ///   its audit log; see [QueueCommand.Take#needsAudit]
   StoreJobs(
       QueueCalls calls,
       OrderlyStop stop,
@@ -93,8 +86,10 @@ final class StoreJobs implements JobPort {
   @Override
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
       throws DcoreException {
-    QueueCommand.Take take = new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility));
-    List<TakenJob> first = Failures.join(poll(take));
+    QueueCommand.Take take =
+        new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility), 0, 0, needsAudit);
+    List<TakenJob> first =
+        jobs(Failures.join(calls.machine().submit(take, QueueAnswer.Taken.class)));
     if (!first.isEmpty() || !wait.isPositive()) {
       return first;
     }
@@ -163,39 +158,15 @@ final class StoreJobs implements JobPort {
 
   @Override
   public Polled ackAndPoll(String queue, Receipt receipt, Duration visibility) {
-    QueueCommand.Take take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility));
-    if (!supportsAckAndTake) {
-      // Send two commands back to back. They are applied in order, and can share a commit.
-      CompletableFuture<Boolean> acked = ack(queue, receipt);
-      return new Polled(
-          acked,
-          acked.isCompletedExceptionally()
-              ? CompletableFuture.completedFuture(List.of())
-              : poll(take));
-    }
-    var reply = submit(new AckAndTake(take, receipt.job(), receipt.taken(), needsAudit));
-    // An older store executes only the take, so the acknowledgement must be sent again separately.
-    // A client can reach such a store after a failover, or after an older backup was restored.
+    long nanos = NANOSECONDS.convert(visibility);
+    var take = new QueueCommand.Take(queue, 1, nanos, receipt.job(), receipt.taken(), needsAudit);
+    var reply = calls.machine().submit(take, QueueAnswer.Taken.class);
+    // A store that was just restored may execute only the take.
     return new Polled(
         reply.thenCompose(
             answer ->
                 answer.combines() ? CompletableFuture.completedFuture(true) : ack(queue, receipt)),
-        reply.thenApply(answer -> jobs(answer.taken())));
-  }
-
-  private CompletableFuture<List<TakenJob>> poll(QueueCommand.Take take) {
-    // Job number 0 means that there is nothing to acknowledge.
-    return submit(new AckAndTake(take, 0, 0, needsAudit)).thenApply(answer -> jobs(answer.taken()));
-  }
-
-  private CompletableFuture<AckAndTake.Answer> submit(AckAndTake command) {
-    return calls
-        .take(command)
-        .thenApply(
-            answer -> {
-              supportsAckAndTake = answer.combines();
-              return answer;
-            });
+        reply.thenApply(StoreJobs::jobs));
   }
 
   @Override
@@ -213,39 +184,14 @@ final class StoreJobs implements JobPort {
     }
     String text = FailureText.bounded(failure);
     var fail = new QueueCommand.Fail(queue, receipt.job(), receipt.taken(), nanos, text);
-    // Up to release 0.5, a store that cannot record the text refuses the whole command.
-    return held(calls.change(fail))
-        .exceptionallyCompose(
-            error ->
-                QueueCalls.isUnsupported(error) || ErrorCode.of(error) == ErrorCode.STORE_FULL
-                    ? release(queue, receipt, delay, null)
-                    : CompletableFuture.failedFuture(error));
+    return held(calls.change(fail));
   }
 
-  /// Releases a job without counting the attempt. If the store is too old to support that, the job
-  /// is released normally, and requeued if that used up its last attempt.
   @Override
   public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
     long nanos = NANOSECONDS.convert(delay);
-    var giveBack = new QueueCancellation.GiveBack(queue, receipt.job(), receipt.taken(), nanos);
-    return held(calls.cancel(giveBack))
-        .exceptionallyCompose(
-            failure ->
-                QueueCalls.isUnsupported(failure)
-                    ? releaseAndRequeueIfDead(queue, receipt, delay)
-                    : CompletableFuture.failedFuture(failure));
-  }
-
-  private CompletableFuture<Boolean> releaseAndRequeueIfDead(
-      String queue, Receipt receipt, Duration delay) {
-    return release(queue, receipt, delay, null)
-        .thenCompose(
-            held ->
-                held
-                    ? calls
-                        .change(new QueueCommand.Retry(queue, receipt.job()))
-                        .thenApply(_ -> true)
-                    : CompletableFuture.completedFuture(false));
+    return held(
+        calls.change(new QueueCommand.GiveBack(queue, receipt.job(), receipt.taken(), nanos)));
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.dcore.node.queue;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
@@ -201,8 +200,6 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public CompletableFuture<Long> deleteAll() {
-    String upgradeRequired =
-        "a queue can be emptied only when all agents of the store are upgraded";
     return queues
         .calls()
         .write(
@@ -211,13 +208,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
                     .thenCompose(
                         now ->
                             repeatUntilDone(
-                                () -> calls.cancel(new QueueCancellation.Clear(name, now)), 0)))
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    QueueCalls.isUnsupported(failure)
-                        ? new GroupFailed(ErrorCode.UNSUPPORTED, upgradeRequired)
-                        : failure));
+                                () -> calls.change(new QueueCommand.Clear(name, now)), 0)));
   }
 
   /// Returns the current time according to the replicated store. Every job listing includes that

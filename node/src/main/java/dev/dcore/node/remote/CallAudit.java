@@ -2,9 +2,7 @@ package dev.dcore.node.remote;
 
 import dev.dcore.io.coordinators.FenceComparisons;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
@@ -65,9 +63,6 @@ final class CallAudit {
     if (writes ? failure == null && log.countsClientWrite() : !AuditEntry.isDenial(failure)) {
       return;
     }
-    if (writes && call.machine().equals(QueueMachine.NAME)) {
-      AckAndTake.ackIn(call.body()).ifPresent(ack -> recordAck(ack, failure));
-    }
     AuditEntry entry =
         revocationEntry != null
             ? revocationEntry
@@ -76,6 +71,10 @@ final class CallAudit {
       entry.failed(failure);
     }
     try {
+      if (writes && call.machine().equals(QueueMachine.NAME) && QueueMessages.isTake(call.body())) {
+        var take = (QueueCommand.Take) QueueMessages.COMMANDS.decode(call.body());
+        take.ack().ifPresent(ack -> recordAck(ack, failure));
+      }
       describe(entry, call, failure == null ? reply.body() : null);
     } catch (MalformedFrame | IllegalArgumentException _) {
       // Log whatever was decoded before the error.
@@ -231,11 +230,6 @@ final class CallAudit {
 
   private static void describeQueueCommand(AuditEntry entry, byte[] body, byte @Nullable [] answer)
       throws MalformedFrame {
-    if (CallRights.isCancellation(body)) {
-      QueueCancellation cancellation = QueueMessages.CANCELLATIONS.decode(body);
-      entry.operation(operation("queue.", cancellation)).name(cancellation.queue());
-      return;
-    }
     QueueCommand command = QueueMessages.COMMANDS.decode(body);
     entry.operation(operation("queue.", command)).name(command.queue());
     // Mark a `Take` command that returned no jobs as a no-op. Idle workers poll with this command

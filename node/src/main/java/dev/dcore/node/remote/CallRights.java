@@ -189,24 +189,14 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> readKey) {
       return logDenial;
     }
     return switch (machine) {
-      case QueueMachine.NAME -> pass.refusal(WRITE, Kind.QUEUES, queueOf(command));
+      case QueueMachine.NAME ->
+          pass.refusal(WRITE, Kind.QUEUES, QueueMessages.COMMANDS.decode(command).queue());
       case TopicMachine.NAME ->
           Arrays.equals(command, TopicMachine.upgrade())
               ? Refusal.NONE
               : pass.refusal(WRITE, Kind.TOPICS, TopicMessages.COMMANDS.decode(command).topic());
       case String customMachine -> pass.refusal(WRITE, Kind.MACHINES, customMachine);
     };
-  }
-
-  private static String queueOf(byte[] command) throws MalformedFrame {
-    return isCancellation(command)
-        ? QueueMessages.CANCELLATIONS.decode(command).queue()
-        : QueueMessages.COMMANDS.decode(command).queue();
-  }
-
-  static boolean isCancellation(byte[] command) {
-    return command.length > 0
-        && QueueMessages.CANCELLATIONS.table().knows(Byte.toUnsignedInt(command[0]));
   }
 
   /// Authorizes a query to a state machine. Listing all queues or topics needs the `READ` role,

@@ -8,8 +8,8 @@ import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
-import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
@@ -148,7 +148,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
         boolean toQueue = call.machine().equals(QueueMachine.NAME);
         yield store
             .port()
-            .submitForClient(call.machine(), toQueue ? AckAndTake.audited(body) : body, fence);
+            .submitForClient(call.machine(), toQueue ? QueueMessages.audited(body) : body, fence);
       }
       case ASK -> {
         require(rights.questionRefusal(machine(call.machine()), body));

@@ -1,9 +1,8 @@
 package dev.dcore.node.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMessages;
@@ -13,13 +12,12 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The commands of a busy worker, while its store is upgraded and then replaced by an older one.
+/// The commands of a busy worker, with a store that does or does not combine them.
 @Tag("real-time")
 class StoreJobsTest implements StorePort {
   private final List<String> commands = new ArrayList<>();
@@ -30,18 +28,15 @@ class StoreJobsTest implements StorePort {
           Scheduler.SYSTEM,
           /* needsAudit= */ true,
           (_, _) -> List.of());
-  private boolean upgraded;
+  private boolean combines;
 
   @Test
   void anAcknowledgementIsACommandOfItsOwnUnlessTheStoreCombines() {
-    assertEquals("ack, take", finishAJob());
-    assertEquals("ack, take", finishAJob());
-    upgraded = true;
-    assertEquals("ack, take", finishAJob());
-    assertEquals("both", finishAJob());
-    upgraded = false;
     assertEquals("both, ack", finishAJob());
-    assertEquals("ack, take", finishAJob());
+    combines = true;
+    assertEquals("both", finishAJob());
+    combines = false;
+    assertEquals("both, ack", finishAJob());
   }
 
   private String finishAJob() {
@@ -52,19 +47,16 @@ class StoreJobsTest implements StorePort {
 
   @Override
   public CompletableFuture<byte[]> submit(String machine, byte[] command) {
-    if (QueueMessages.COMMANDS.decodeOrThrow(command, "it", IllegalStateException::new)
-        instanceof QueueCommand.Ack) {
+    if (!(QueueMessages.COMMANDS.decodeOrThrow(command, "it", IllegalStateException::new)
+        instanceof QueueCommand.Take take)) {
       commands.add("ack");
       return CompletableFuture.completedFuture(
           QueueMessages.ANSWERS.encode(new QueueAnswer.Changed(1)));
     }
-    commands.add(AckAndTake.ackIn(command).isPresent() ? "both" : "take");
-    assertFalse(Arrays.equals(command, AckAndTake.audited(command)), "each take needs an audit");
-    var none = new QueueAnswer.Taken(1, List.of(), 0);
+    commands.add(take.ack().isPresent() ? "both" : "take");
+    assertTrue(take.needsAudit(), "each take needs an audit");
     return CompletableFuture.completedFuture(
-        upgraded
-            ? AckAndTake.ANSWERS.encode(new AckAndTake.Answer(none, true))
-            : QueueMessages.ANSWERS.encode(none));
+        QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 0, combines)));
   }
 
   @Override

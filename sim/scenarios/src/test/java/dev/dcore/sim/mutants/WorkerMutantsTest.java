@@ -10,8 +10,8 @@ class WorkerMutantsTest extends ScenarioMutantsTest {
       List.of(
           new Mutant(
               "take-drops-its-acknowledgement",
-              "kernel/src/main/java/dev/dcore/kernel/queue/QueueMachine.java",
-              "combined.flatMap(AckAndTake::ack).ifPresent(queues::ack);",
+              "kernel/src/main/java/dev/dcore/kernel/queue/QueueState.java",
+              "take.ack().ifPresent(this::ack);",
               "",
               1),
           new Mutant(

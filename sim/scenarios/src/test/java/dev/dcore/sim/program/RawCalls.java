@@ -3,7 +3,6 @@ package dev.dcore.sim.program;
 import static dev.dcore.kernel.base.Bytes.utf8;
 
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
@@ -126,14 +125,10 @@ final class RawCalls {
             new QueueCommand.Fail(name, 1, 1, 0, "why"),
             new QueueCommand.Extend(name, 1, 1, SECOND),
             new QueueCommand.Retry(name, 0),
-            new QueueCommand.Delete(name, 1))) {
+            new QueueCommand.Delete(name, 1),
+            new QueueCommand.GiveBack(name, 1, 1, 0),
+            new QueueCommand.Clear(name, Long.MAX_VALUE))) {
       command(each, QueueMachine.NAME, QueueMessages.COMMANDS.encode(each));
-    }
-    for (QueueCancellation each :
-        List.of(
-            new QueueCancellation.GiveBack(name, 1, 1, 0),
-            new QueueCancellation.Clear(name, Long.MAX_VALUE))) {
-      command(each, QueueMachine.NAME, QueueMessages.CANCELLATIONS.encode(each));
     }
     for (QueueQuestion each :
         List.of(

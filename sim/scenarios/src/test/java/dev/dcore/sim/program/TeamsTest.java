@@ -15,7 +15,6 @@ import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.store.KvAnswer;
@@ -568,7 +567,7 @@ final class TeamsTest {
                 KvOp.class,
                 KvQuery.class,
                 QueueCommand.class,
-                QueueCancellation.class,
+                QueueCommand.ByWorker.class,
                 QueueQuestion.class,
                 TopicCommand.class,
                 TopicQuestion.class)
