@@ -253,7 +253,8 @@ public final class QueueMachine implements StateMachine, Metered {
       case QueueCommand.Extend extend ->
           invalid(NamedRules.time("the visibility timeout", 1, extend.nanos()));
       case QueueCommand.GiveBack back -> invalid(NamedRules.time("a delay", 0, back.delayNanos()));
-      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _, QueueCommand.Clear _ -> Refusal.NONE;
+      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _, QueueCommand.Clear _ ->
+          Refusal.NONE;
     };
   }
 

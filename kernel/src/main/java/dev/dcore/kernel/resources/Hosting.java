@@ -1,7 +1,6 @@
 package dev.dcore.kernel.resources;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.store.TxnCommand;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.Duty;
@@ -9,9 +8,9 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.resources.Inventory.StoredHost;
 import dev.dcore.kernel.store.KvCompare;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.TxnCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

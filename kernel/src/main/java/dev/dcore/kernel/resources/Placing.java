@@ -1,13 +1,12 @@
 package dev.dcore.kernel.resources;
 
-import dev.dcore.kernel.store.TxnCommand;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.resources.Inventory.StoredHost;
 import dev.dcore.kernel.store.KvCompare;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.TxnCommand;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

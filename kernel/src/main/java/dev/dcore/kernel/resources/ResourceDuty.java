@@ -1,9 +1,9 @@
 package dev.dcore.kernel.resources;
 
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.KvItem;
 import java.util.Map;
@@ -67,7 +67,8 @@ public final class ResourceDuty implements Duty {
   }
 
   @Override
-  public void onFailure(String subject, ErrorCode code, String reason) { if (code.indeterminate() && subject.startsWith(Placing.SUBJECT)) {
+  public void onFailure(String subject, ErrorCode code, String reason) {
+    if (code.indeterminate() && subject.startsWith(Placing.SUBJECT)) {
       placing.onOutcomeUnknown(subject);
     } else if (!code.indeterminate() && subject.startsWith(Hosting.SUBJECT)) {
       hosting.onRefused(subject, reason);

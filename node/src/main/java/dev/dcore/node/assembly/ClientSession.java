@@ -13,7 +13,7 @@ import dev.dcore.node.crdt.AgentCrdts;
 import dev.dcore.node.crdt.CrdtSession;
 import dev.dcore.node.crdt.UpdateOrder;
 import dev.dcore.node.messaging.Payloads;
-import dev.dcore.node.queue.ClientJobs;
+import dev.dcore.node.queue.AgentJobs;
 import dev.dcore.node.queue.Queues;
 import dev.dcore.node.remote.Remote;
 import dev.dcore.node.remote.RemoteKvStore;
@@ -86,7 +86,7 @@ final class ClientSession {
         store,
         new Utf8KeyValues(
             new StoredKeyValues(keys, scheduler), leases, store, keys::mayChangeStores),
-        new Queues(new ClientJobs(store, agents, stop), store, stop, scheduler),
+        new Queues(store, new AgentJobs(agents), stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler),
         CrdtSession.of(
             new AgentCrdts(agents, stop, crdtUpdates),

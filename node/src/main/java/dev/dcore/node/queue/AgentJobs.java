@@ -3,10 +3,8 @@ package dev.dcore.node.queue;
 import static dev.dcore.node.remote.StoreAgents.roundedUp;
 
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.node.JobOptions;
+import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.node.base.Failures;
-import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.queue.QueueApi.Attempt;
 import dev.dcore.node.remote.StoreAgents;
 import java.time.Duration;
@@ -16,22 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the job queue operations of [JobPort] by calling the HTTP [QueueApi] of an agent (a
-/// server). CLI commands use this class for all queue operations. Clients use it only to wait for
-/// jobs, and to extend a job's visibility timeout.
+/// Sends a worker's calls to the HTTP [QueueApi] of an agent (a server). CLI commands use this
+/// class for all calls. Clients use it only to wait for jobs, and to extend a job's visibility
+/// timeout.
 public record AgentJobs(StoreAgents agents) implements JobPort {
   /// The minimum timeout of a request that extends a job's visibility timeout. It is short, so that
   /// there is time to try another agent before the job is given to another worker.
   private static final Duration EXTEND_TIMEOUT_MIN = Duration.ofMillis(1_500);
-
-  @Override
-  public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
-    String id = Json.orNull(options.id());
-    var put = new QueueApi.Put(queue, id, roundedUp(options.delay()), options.attempts(), body);
-    return agents
-        .submit(QueueApi.PUT, put)
-        .thenApply(added -> new QueueAnswer.Added(added.job(), added.added()));
-  }
 
   @Override
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
@@ -68,7 +57,9 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
       // The call to Failures.join below throws this failure.
     }
     try {
-      return Failures.join(response).jobs().stream().map(AgentJobs::toTakenJob).toList();
+      return Failures.join(response).jobs().stream()
+          .map(job -> toTakenJob(take.queue(), job))
+          .toList();
     } catch (DcoreException e) {
       if (cancellation.isDone()) {
         return List.of();
@@ -77,56 +68,43 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
     }
   }
 
-  private static TakenJob toTakenJob(QueueApi.Given job) {
+  private static TakenJob toTakenJob(String queue, QueueApi.Given job) {
     return new TakenJob(
-        Receipt.parse(job.receipt()).orElseThrow(),
+        Receipt.parse(queue, job.receipt()).orElseThrow(),
         Objects.requireNonNullElse(job.id(), ""),
         job.attempt(),
         job.attempts(),
         job.body());
   }
 
-  /// Acknowledges the job but does not take the next one. A separate take request could overtake
-  /// the acknowledgement on another connection.
   @Override
-  public Polled ackAndPoll(String queue, Receipt receipt, Duration visibility) {
-    return new Polled(ack(queue, receipt), CompletableFuture.completedFuture(List.of()));
-  }
-
-  @Override
-  public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
-    return agents.submit(QueueApi.ACK, attempt(queue, receipt)).thenApply(QueueApi.Acked::acked);
-  }
-
-  @Override
-  public CompletableFuture<Boolean> release(
-      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
-    return release(
-        queue, receipt, delay, true, failure == null ? null : FailureText.bounded(failure));
-  }
-
-  @Override
-  public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
-    return release(queue, receipt, delay, false, null);
+  public CompletableFuture<Boolean> submit(QueueCommand.ByWorker command) {
+    Receipt receipt = new Receipt(command.queue(), command.number(), command.taken());
+    Attempt attempt = new Attempt(command.queue(), receipt.toString());
+    return switch (command) {
+      case QueueCommand.Ack _ ->
+          agents.submit(QueueApi.ACK, attempt).thenApply(QueueApi.Acked::acked);
+      case QueueCommand.Release release -> release(attempt, release.delayNanos(), true, null);
+      case QueueCommand.Fail fail -> release(attempt, fail.delayNanos(), true, fail.failure());
+      case QueueCommand.GiveBack back -> release(attempt, back.delayNanos(), false, null);
+      case QueueCommand.Extend extend -> extend(attempt, extend.nanos());
+    };
   }
 
   private CompletableFuture<Boolean> release(
-      String queue, Receipt receipt, Duration delay, boolean counted, @Nullable String failure) {
-    var release = new QueueApi.Release(attempt(queue, receipt), roundedUp(delay), counted, failure);
-    return agents.submit(QueueApi.RELEASE, release).thenApply(QueueApi.Released::released);
+      Attempt attempt, long delayNanos, boolean counted, @Nullable String failure) {
+    Duration delay = roundedUp(Duration.ofNanos(delayNanos));
+    return agents
+        .submit(QueueApi.RELEASE, new QueueApi.Release(attempt, delay, counted, failure))
+        .thenApply(QueueApi.Released::released);
   }
 
-  @Override
-  public CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility) {
-    var extend = new QueueApi.Extend(attempt(queue, receipt), roundedUp(visibility));
+  private CompletableFuture<Boolean> extend(Attempt attempt, long nanos) {
+    var extend = new QueueApi.Extend(attempt, roundedUp(Duration.ofNanos(nanos)));
     long millis = Math.max(extend.time().toMillis() / 4, EXTEND_TIMEOUT_MIN.toMillis());
     return agents
         .within(Duration.ofMillis(Math.min(millis, agents.timeout().toMillis())))
         .submit(QueueApi.EXTEND, extend)
         .thenApply(QueueApi.Extended::extended);
-  }
-
-  private static Attempt attempt(String queue, Receipt receipt) {
-    return new Attempt(queue, receipt.toString());
   }
 }

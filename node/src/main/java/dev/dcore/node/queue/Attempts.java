@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// do so if the handler itself acknowledged or released the job. This class tells the two cases
 /// apart. An attempt stays *open* until the store confirms the acknowledgement or release, because
 /// if that call fails, the job can still be lost to another worker.
-public final class Attempts {
+final class Attempts {
   /// Maps each open attempt to its number of in-flight acknowledge or release calls.
   private final Map<Receipt, Integer> open = new ConcurrentHashMap<>();
 
@@ -35,7 +35,7 @@ public final class Attempts {
   /// Runs an acknowledge or release call, and counts it as in flight until it completes.
   ///
   /// @param ended tests whether the call's result confirms that the attempt has ended
-  public <T> CompletableFuture<T> end(
+  <T> CompletableFuture<T> end(
       Receipt receipt, Supplier<CompletableFuture<T>> call, Predicate<T> ended) {
     open.computeIfPresent(receipt, (_, calls) -> calls + 1);
     try {

@@ -1,10 +1,10 @@
 package dev.dcore.node.queue;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.JobHandler;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.context.HandlerRun;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.Retry;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a queue [Worker] that passes each job to the application's handler. It runs until the
 /// worker is closed, or until its node or client stops.
-final class HandlerWorker implements Worker.Runner<RuntimeException> {
+final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerWorker.class);
 
-  private final String queue;
-  private final Queues.Handler handler;
+  private final StoredQueue<T> queue;
+  private final JobHandler<T> handler;
   private final Attempts attempts;
   private final OrderlyStop shutdown;
   private final Worker<RuntimeException> worker;
@@ -31,19 +31,14 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   private @Nullable Thread handlerThread;
   private boolean handlerStopped;
 
-  HandlerWorker(
-      JobPort port,
-      String queue,
-      Duration visibility,
-      Queues.Handler handler,
-      Attempts attempts,
-      OrderlyStop shutdown,
-      Scheduler scheduler) {
+  HandlerWorker(StoredQueue<T> queue, JobHandler<T> handler, Duration visibility) {
+    Queues queues = queue.queues;
     this.queue = queue;
     this.handler = handler;
-    this.attempts = attempts;
-    this.shutdown = shutdown;
-    this.worker = new Worker<>(port, queue, visibility, this, Retry.logged(scheduler));
+    this.attempts = queues.attempts;
+    this.shutdown = queues.stop;
+    this.worker =
+        new Worker<>(queues, queue.name, visibility, this, Retry.logged(queues.scheduler));
   }
 
   /// Starts the worker on its own thread.
@@ -62,7 +57,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
       trackedWork = tracked;
       worker.run(null);
     } catch (DcoreException e) {
-      LOG.error("A worker of the queue \"{}\" has stopped: {}", queue, e.getMessage());
+      LOG.error("A worker of the queue \"{}\" has stopped: {}", queue.name, e.getMessage());
     } catch (InterruptedException _) {
       // The shutdown timed out while this thread was waiting for the store.
     }
@@ -99,24 +94,33 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
       handlerStopped = false;
       attempts.add(job.receipt());
     }
+    boolean decoded = false;
     try {
-      boolean handled = handler.handle(job, worker::wasClosed);
-      return handled ? Worker.Outcome.DONE : Worker.Outcome.CUT_SHORT;
+      T body = queue.decode(job.body());
+      decoded = true;
+      HeldJob<T> held = new HeldJob<>(queue, job);
+      HeldJob.CURRENT.set(held);
+      if (worker.wasClosed()) {
+        return Worker.Outcome.CUT_SHORT;
+      }
+      handler.handle(body, held);
+      return Worker.Outcome.DONE;
     } catch (Throwable e) {
       if (trackedWork != null && trackedWork.isCutShort()) {
-        LOG.info("{} was interrupted by the shutdown; the attempt does not count", job.in(queue));
+        LOG.info("{} was interrupted by the shutdown; the attempt does not count", job);
         return Worker.Outcome.CUT_SHORT;
       }
       if (isStopped()) {
         return Worker.Outcome.CUT_SHORT;
       }
-      if (e instanceof UnreadableJob && e.getCause() instanceof Exception cause) {
-        LOG.warn("{} cannot be decoded", job.in(queue), cause);
-        return new Worker.Outcome.Unreadable(FailureText.of(cause));
+      if (!decoded && e instanceof Exception) {
+        LOG.warn("{} cannot be decoded", job, e);
+        return new Worker.Outcome.Unreadable(FailureText.of(e));
       }
-      LOG.warn("{} failed", job.in(queue), e);
+      LOG.warn("{} failed", job, e);
       return new Worker.Outcome.Failed(FailureText.of(e));
     } finally {
+      HeldJob.CURRENT.remove();
       synchronized (this) {
         attempts.remove(job.receipt());
       }
@@ -135,7 +139,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
     }
     handlerStopped = true;
     handlerThread.interrupt();
-    LOG.warn("{} {}; interrupting its handler", job.in(queue), reason);
+    LOG.warn("{} {}; interrupting its handler", job, reason);
     return true;
   }
 }

@@ -15,9 +15,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Implements the public [Job] handle: a [TakenJob] together with its queue.
 public final class HeldJob<T> extends Job<T> {
+  /// The job whose handler runs on this thread.
+  static final ThreadLocal<@Nullable HeldJob<?>> CURRENT = new ThreadLocal<>();
+
   private final StoredQueue<T> queue;
   private final TakenJob job;
 
@@ -78,7 +82,7 @@ public final class HeldJob<T> extends Job<T> {
     // job has already been replaced by a successor, so there is nothing to acknowledge.
     byte[] encodedRelease = QueueMessages.COMMANDS.encode(immediateReleaseCommand());
     if (!OptimisticTransaction.stepsOf(transaction).contains(QueueMachine.NAME, encodedRelease)) {
-      endIn(transaction, new QueueCommand.Ack(queue.name(), number(), fencingToken()));
+      endIn(transaction, job.receipt().ack());
     }
   }
 
@@ -88,21 +92,18 @@ public final class HeldJob<T> extends Job<T> {
   @Override
   public void continueIn(TextTransaction transaction, T successor, Duration delay)
       throws GroupFailed {
-    String name = queue.name();
     var put =
-        Queues.put(
-            name,
-            queue.encodeSuccessor(job.body(), successor),
-            new JobOptions(id(), delay, attempts()));
+        queue.putCommand(
+            queue.encodeSuccessor(job.body(), successor), new JobOptions(id(), delay, attempts()));
     endIn(transaction, immediateReleaseCommand());
-    for (QueueCommand step : List.of(new QueueCommand.Delete(name, number()), put)) {
+    for (QueueCommand step : List.of(new QueueCommand.Delete(queue.name, number()), put)) {
       OptimisticTransaction.stepsOf(transaction)
           .add(QueueMachine.NAME, QueueMessages.COMMANDS.encode(step));
     }
   }
 
   private QueueCommand immediateReleaseCommand() {
-    return new QueueCommand.Release(queue.name(), number(), fencingToken(), 0);
+    return job.receipt().release(Duration.ZERO, null);
   }
 
   /// Adds `command`, which ends this attempt, to the transaction. The transaction commits only if
@@ -116,7 +117,8 @@ public final class HeldJob<T> extends Job<T> {
     // Track the commit, so that the worker does not mistake the ended attempt for a lost job and
     // interrupt the handler.
     steps.aroundCommit(
-        commit -> () -> queue.attempts().end(job.receipt(), commit, KvAnswer.Decided::succeeded));
+        commit ->
+            () -> queue.queues.attempts.end(job.receipt(), commit, KvAnswer.Decided::succeeded));
   }
 
   @Override
@@ -141,11 +143,11 @@ public final class HeldJob<T> extends Job<T> {
 
   /// Whether a job with this ID would be skipped as a duplicate of this one.
   boolean hasSameId(String queueName, String id) {
-    return !id.isEmpty() && id.equals(id()) && queueName.equals(queue.name());
+    return !id.isEmpty() && id.equals(id()) && queueName.equals(queue.name);
   }
 
   @Override
   public String toString() {
-    return job.in(queue.name());
+    return job.toString();
   }
 }

@@ -33,11 +33,9 @@ record LateTakes(JobPort port, Scheduler scheduler) implements UndoableCommands.
     try {
       var take = (QueueCommand.Take) QueueMessages.COMMANDS.decode(command);
       var taken = (QueueAnswer.Taken) QueueMessages.ANSWERS.decode(result);
-      List<TakenJob> jobs = taken.jobs().stream().map(StoreJobs::toTakenJob).toList();
+      List<TakenJob> jobs = TakenJob.allOf(take.queue(), taken);
       Retry retry = new Retry(scheduler, LOG::debug, Duration.ofNanos(take.nanos()));
-      var _ =
-          retry.run(
-              () -> Failures.join(Queues.giveBack(port, take.queue(), jobs).thenApply(_ -> true)));
+      var _ = retry.run(() -> Failures.join(port.giveBack(jobs).thenApply(_ -> true)));
     } catch (MalformedFrame | DcoreException | InterruptedException e) {
       LOG.warn(
           "Cannot requeue undelivered jobs before their visibility timeout expires: {}",

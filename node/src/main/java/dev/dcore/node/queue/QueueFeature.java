@@ -23,24 +23,19 @@ import java.util.stream.Stream;
 public final class QueueFeature implements Feature, Served {
   private final StoreFeature store;
   private final Payloads payloads;
-  private final QueueCalls calls;
   private final Queues queues;
 
   public QueueFeature(NodeContext context, StoreFeature store, Payloads payloads, Reports reports) {
     this.store = store;
     this.payloads = payloads;
-    this.calls = new QueueCalls(store.port());
     StoreWaiter waiter =
         new StoreWaiter(store, QueueMachine.NAME, context.orderlyStop(), context.scheduler());
-    this.queues =
-        new Queues(new StoreJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
+    this.queues = new Queues(store.port(), waiter);
     // Other members cannot see jobs in this node's standalone store. Reject new jobs if the node is
     // expected to share a store but does not.
-    calls.machine().refuseUnlessShared(store, QueueCommand.Put.class);
+    queues.machine.refuseUnlessShared(store, QueueCommand.Put.class);
     // Put jobs back if the command that claimed them commits after its caller has timed out.
-    store
-        .undoable()
-        .undoIfLate(QueueMachine.NAME, new LateTakes(queues.port(), context.scheduler()));
+    store.undoable().undoIfLate(QueueMachine.NAME, new LateTakes(queues, context.scheduler()));
     reports.contributeToStore(this::report);
   }
 
@@ -64,7 +59,7 @@ public final class QueueFeature implements Feature, Served {
   ///
   /// @param after the last queue name on the previous page, or an empty string for the first page
   public CompletableFuture<QueueAnswer.Queues> counts(String after) {
-    return calls.machine().askLeader(page(after), QueueAnswer.Queues.class);
+    return queues.machine.askLeader(page(after), QueueAnswer.Queues.class);
   }
 
   /// Returns the job counts of all queues, read from this node's replica.
@@ -77,8 +72,8 @@ public final class QueueFeature implements Feature, Served {
   /// @param countsSoFar the counts from the pages that have already been read
   private CompletableFuture<QueueAnswer.Queues> localCounts(List<QueueAnswer.Counts> countsSoFar) {
     String after = countsSoFar.isEmpty() ? "" : countsSoFar.getLast().queue();
-    return calls
-        .machine()
+    return queues
+        .machine
         .ask(page(after), ReadLevel.LOCAL, QueueAnswer.Queues.class)
         .thenCompose(
             page -> {

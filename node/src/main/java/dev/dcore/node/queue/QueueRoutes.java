@@ -7,6 +7,7 @@ import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.node.Job;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.endpoints.AllowedPage;
@@ -66,7 +67,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
   private Added put(Put put) throws RequestRefused {
     String id = Objects.requireNonNullElse(put.id(), "");
     JobOptions options = new JobOptions(id, put.delay(), put.attempts());
-    QueueAnswer.Added added = await(queues.port().put(put.queue(), put.body(), options));
+    QueueAnswer.Added added = await(queue(put.queue()).add(put.body(), options));
     return new Added(store.origin(), put.queue(), added.number(), added.added());
   }
 
@@ -78,37 +79,40 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
       // requests of memory.
       request.expectAnswer(0);
     }
-    CompletableFuture<List<TakenJob>> pendingJobs =
-        queues.take(take.queue(), take.max(), take.time(), take.waitTime(), job -> job);
+    var pendingJobs = queue(take.queue()).take(take.max(), take.time(), take.waitTime());
     // If the client goes away, stop waiting. If jobs were already taken for it, return them to the
     // queue.
     request.onAbandoned(
         take.waitTime().isPositive(),
         () -> {
           if (!pendingJobs.complete(List.of())) {
-            var _ =
-                pendingJobs.thenCompose(jobs -> Queues.giveBack(queues.port(), take.queue(), jobs));
+            var _ = pendingJobs.thenCompose(QueueRoutes::giveBack);
           }
         });
     List<Given> jobs =
-        Server.awaitUnlessWithdrawn(pendingJobs, queues.scheduler()).stream()
+        Server.awaitUnlessWithdrawn(pendingJobs, queues.scheduler).stream()
             .map(QueueRoutes::toGivenJob)
             .toList();
     return new Taken(store.origin(), take.queue(), jobs);
   }
 
-  private static Given toGivenJob(TakenJob job) {
+  private static CompletableFuture<Void> giveBack(List<Job<byte[]>> jobs) {
+    return CompletableFuture.allOf(
+        jobs.stream().map(Job::giveBack).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static Given toGivenJob(Job<?> job) {
     return new Given(
-        job.receipt().job(),
-        job.receipt().toString(),
+        job.number(),
+        job.receipt(),
         Json.orNull(job.id()),
         job.attempt(),
         job.attempts(),
-        job.body());
+        job.bytes());
   }
 
   private static String receipt(Attempt attempt) throws RequestRefused {
-    if (Receipt.parse(attempt.receipt()).isEmpty()) {
+    if (Receipt.parse(attempt.queue(), attempt.receipt()).isEmpty()) {
       throw new RequestRefused(400, "receipt must be a value returned by take, such as 17-23");
     }
     return attempt.receipt();
@@ -190,7 +194,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
     QueueAnswer.Jobs found = await(queue(list.queue()).list(list.dead(), cursor, list.limit()));
     List<Long> attempted =
         found.jobs().stream().filter(job -> job.attempts() > 0).map(QueuedJob::number).toList();
-    Map<Long, String> failures = await(queues.calls().failures(list.queue(), attempted));
+    Map<Long, String> failures = await(queues.failures(list.queue(), attempted));
     return new JobPage(
         store.origin(),
         list.queue(),

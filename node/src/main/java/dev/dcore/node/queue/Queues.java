@@ -1,126 +1,208 @@
 package dev.dcore.node.queue;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.stream.Collectors.toMap;
+
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueAnswer.Failures.Failure;
 import dev.dcore.kernel.queue.QueueCommand;
-import dev.dcore.node.JobOptions;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueMessages;
+import dev.dcore.kernel.queue.QueueQuestion;
+import dev.dcore.kernel.queue.QueuedJob;
 import dev.dcore.node.JobQueue;
-import dev.dcore.node.Subscription;
-import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.store.MachineCalls;
 import dev.dcore.node.store.StorePort;
+import dev.dcore.node.store.StoreWaiter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
-/// Creates the [JobQueue] handles and workers of one node or client, and holds their shared state.
-/// Thread-safe.
-public final class Queues {
-  /// The default visibility timeout, which is how long a taken job stays hidden from other workers.
-  /// Most other queue systems have the same default.
-  public static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(30);
+/// The job queues of one node or client. It creates their handles, and submits the commands of
+/// handles and workers to the store's [QueueMachine]. Thread-safe.
+///
+/// When several local workers wait on the same queue, they line up behind a fair lock. Only the
+/// first one watches the queue, and it tries to take a job only when one may be due. A new job
+/// therefore wakes just one worker per node or client, and waiting writes nothing to the store's
+/// log.
+public final class Queues implements JobPort {
+  final MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> machine;
+  final OrderlyStop stop;
+  final Scheduler scheduler;
+  final Attempts attempts = new Attempts();
 
-  private final JobPort port;
-  private final QueueCalls calls;
-  private final OrderlyStop stop;
-  private final Scheduler scheduler;
-  private final Attempts attempts = new Attempts();
+  /// A client's way to its agents' HTTP API; null on a member.
+  private final @Nullable JobPort agent;
 
-  public Queues(JobPort port, StorePort store, OrderlyStop stop, Scheduler scheduler) {
-    this.port = port;
-    this.calls = new QueueCalls(store);
+  private final Watcher watcher;
+  private final Map<String, WaitQueue> waitQueues = new ConcurrentHashMap<>();
+
+  /// The line of local workers that wait on one queue. The worker that holds the lock watches the
+  /// queue.
+  private static final class WaitQueue {
+    final ReentrantLock lock = new ReentrantLock(true);
+    int waiting;
+  }
+
+  /// Waits for jobs on behalf of the first worker in line.
+  @FunctionalInterface
+  private interface Watcher {
+    List<TakenJob> take(QueueCommand.Take take, Duration wait)
+        throws DcoreException, InterruptedException;
+  }
+
+  /// Creates the queues of a cluster member, which waits for jobs by watching its own replica.
+  Queues(StorePort store, StoreWaiter waiter) {
+    this.machine = machineOf(store);
+    this.stop = waiter.stop();
+    this.scheduler = waiter.scheduler();
+    this.agent = null;
+    this.watcher =
+        (take, wait) ->
+            waiter.await(take.queue(), () -> tryTake(take), () -> isDue(take.queue()), wait);
+  }
+
+  /// Creates the queues of a client. Its commands go to `store`, in order and in batches. It waits
+  /// for jobs at `agent`, on a separate connection for each queue.
+  public Queues(StorePort store, JobPort agent, OrderlyStop stop, Scheduler scheduler) {
+    this.machine = machineOf(store);
     this.stop = stop;
     this.scheduler = scheduler;
+    this.agent = agent;
+    this.watcher =
+        (take, wait) -> agent.take(take.queue(), take.max(), Duration.ofNanos(take.nanos()), wait);
   }
 
-  Scheduler scheduler() {
-    return scheduler;
-  }
-
-  /// Processes one job.
-  @FunctionalInterface
-  public interface Handler {
-    /// Decodes and runs the job.
-    ///
-    /// @param closed tells whether the worker has been closed. The handler must check it after
-    ///   decoding the job
-    /// @return false if the job was not started because the worker was closed
-    boolean handle(TakenJob job, BooleanSupplier closed) throws Exception;
+  private static MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> machineOf(StorePort store) {
+    return new MachineCalls<>(
+        store,
+        QueueMachine.NAME,
+        QueueMessages.COMMANDS,
+        QueueMessages.QUESTIONS,
+        QueueMessages.ANSWERS);
   }
 
   public <T> JobQueue<T> queue(String name, Class<T> type, Payloads payloads) {
     return new StoredQueue<>(this, name, type, payloads);
   }
 
-  public JobPort port() {
-    return port;
+  @Override
+  public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
+      throws DcoreException {
+    QueueCommand.Take take =
+        new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility), 0, 0, agent != null);
+    List<TakenJob> first =
+        TakenJob.allOf(queue, Failures.join(machine.submit(take, QueueAnswer.Taken.class)));
+    if (!first.isEmpty() || !wait.isPositive()) {
+      return first;
+    }
+    WaitQueue waitQueue =
+        waitQueues.compute(
+            queue,
+            (_, found) -> {
+              WaitQueue line = found == null ? new WaitQueue() : found;
+              line.waiting++;
+              return line;
+            });
+    try {
+      return takeInTurn(waitQueue.lock, take, wait);
+    } catch (InterruptedException _) {
+      return List.of();
+    } finally {
+      waitQueues.computeIfPresent(queue, (_, line) -> --line.waiting == 0 ? null : line);
+    }
   }
 
-  public QueueCalls calls() {
-    return calls;
+  private List<TakenJob> takeInTurn(ReentrantLock lock, QueueCommand.Take take, Duration wait)
+      throws DcoreException, InterruptedException {
+    long startNanos = scheduler.nanoTime();
+    if (!lock.tryLock(NANOSECONDS.convert(wait), NANOSECONDS)) {
+      return List.of();
+    }
+    try {
+      if (stop.hasBegun()) {
+        return List.of();
+      }
+      Duration left = wait.minusNanos(scheduler.nanoTime() - startNanos);
+      return watcher.take(take, left);
+    } finally {
+      lock.unlock();
+    }
   }
 
-  public Attempts attempts() {
-    return attempts;
+  private CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> tryTake(QueueCommand.Take take) {
+    return machine
+        .submit(take, QueueAnswer.Taken.class)
+        .thenApply(
+            taken ->
+                new StoreWaiter.Answer<>(
+                    TakenJob.allOf(take.queue(), taken),
+                    !taken.jobs().isEmpty(),
+                    taken.nowNanos(),
+                    taken.nextNanos()));
   }
 
-  public static QueueCommand.Put put(String queue, byte[] body, JobOptions options) {
-    long delay = TimeUnit.NANOSECONDS.convert(options.delay());
-    return new QueueCommand.Put(queue, options.id(), body, delay, options.attempts());
+  private CompletableFuture<Boolean> isDue(String queue) {
+    return list(queue, false, new byte[0], 1)
+        .thenApply(
+            first ->
+                first.jobs().stream()
+                    .anyMatch(job -> job.state(first.nowNanos()) == QueuedJob.State.WAITING));
   }
 
-  /// Starts a worker, which a graceful shutdown waits for.
+  @Override
+  public Polled ackAndPoll(QueueCommand.Ack ack, Duration visibility) {
+    long nanos = NANOSECONDS.convert(visibility);
+    var take =
+        new QueueCommand.Take(ack.queue(), 1, nanos, ack.number(), ack.taken(), agent != null);
+    var reply = machine.submit(take, QueueAnswer.Taken.class);
+    // A store that was just restored may execute only the take.
+    return new Polled(
+        reply.thenCompose(
+            taken -> taken.combines() ? CompletableFuture.completedFuture(true) : submit(ack)),
+        reply.thenApply(taken -> TakenJob.allOf(ack.queue(), taken)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> submit(QueueCommand.ByWorker command) {
+    // An extension is as urgent as a lease's keep-alive. A client therefore does not queue it
+    // behind other calls, and quickly fails over to another agent.
+    return agent != null && command instanceof QueueCommand.Extend
+        ? agent.submit(command)
+        : change(machine.store(), command).thenApply(jobs -> jobs > 0);
+  }
+
+  /// Submits a command, and returns the number of jobs that it changed.
   ///
-  /// @throws IllegalStateException if the shutdown has begun
-  public Subscription work(String queue, Duration visibility, Handler handler) {
-    return WorkerGroup.open(
-        () ->
-            new HandlerWorker(port, queue, visibility, handler, attempts, stop, scheduler).start());
+  /// @param port the store, or the fenced port of [StorePort#write]
+  CompletableFuture<Integer> change(StorePort port, QueueCommand command) {
+    return machine
+        .through(port)
+        .submit(command, QueueAnswer.Changed.class)
+        .thenApply(QueueAnswer.Changed::jobs);
   }
 
-  /// Runs [JobPort#take] on another thread. The caller can stop waiting for jobs by completing or
-  /// cancelling the returned future. A graceful shutdown also ends the wait. Jobs that arrive after
-  /// the future is complete are returned to the queue.
-  public <J> CompletableFuture<List<J>> take(
-      String queue, int max, Duration visibility, Duration wait, Function<TakenJob, J> wrap) {
-    CompletableFuture<List<J>> result = new CompletableFuture<>();
-    // Carry the caller's access rights over to the other thread.
-    var takeCall = Pass.carried(() -> port.take(queue, max, visibility, wait));
-    scheduler.execute(
-        () -> {
-          // Completing this future interrupts the wait. Cancelling it prevents a later interrupt.
-          CompletableFuture<Void> interruptSignal = new CompletableFuture<>();
-          var _ = interruptSignal.thenRun(Thread.currentThread()::interrupt);
-          var _ = result.whenComplete((_, _) -> interruptSignal.complete(null));
-          // A shutdown waits for this block, so that no job stays taken without a worker.
-          try (OrderlyStop.Work _ = stop.track();
-              Subscription _ =
-                  stop.add(OrderlyStop.Stage.WORK, () -> interruptSignal.complete(null))) {
-            List<TakenJob> jobs = takeCall.call();
-            interruptSignal.cancel(false); // Do not interrupt the caller's callbacks below.
-            if (!result.complete(jobs.stream().map(wrap).toList())) {
-              giveBack(port, queue, jobs).join();
-            }
-          } catch (DcoreException | RuntimeException e) {
-            interruptSignal.cancel(false);
-            result.completeExceptionally(Failures.causeOf(e));
-          }
-        });
-    return result;
+  CompletableFuture<QueueAnswer.Jobs> list(String queue, boolean dead, byte[] after, int limit) {
+    return machine.askLeader(
+        new QueueQuestion.Jobs(queue, dead, after, limit), QueueAnswer.Jobs.class);
   }
 
-  /// Returns jobs to the queue that were taken but never reached a worker. If this fails, they
-  /// become available again when their visibility timeout expires.
-  static CompletableFuture<Void> giveBack(JobPort port, String queue, List<TakenJob> jobs) {
-    return CompletableFuture.allOf(
-        jobs.stream()
-            .map(job -> port.giveBack(queue, job.receipt(), Duration.ZERO))
-            .toArray(CompletableFuture<?>[]::new));
+  /// Returns the last failures of up to 1,000 jobs, by job number.
+  CompletableFuture<Map<Long, String>> failures(String queue, List<Long> jobs) {
+    if (jobs.isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return machine
+        .askLeader(new QueueQuestion.Failures(queue, jobs), QueueAnswer.Failures.class)
+        .thenApply(found -> found.failures().stream().collect(toMap(Failure::job, Failure::text)));
   }
 }

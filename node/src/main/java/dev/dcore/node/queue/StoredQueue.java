@@ -1,5 +1,6 @@
 package dev.dcore.node.queue;
 
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
@@ -12,22 +13,26 @@ import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextTransaction;
+import dev.dcore.node.WorkerGroup;
+import dev.dcore.node.base.CallFuture;
+import dev.dcore.node.base.Failures;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.base.Texts;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Pass;
 import dev.dcore.node.evolution.UnknownFields;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.store.OptimisticTransaction;
+import dev.dcore.node.store.StorePort;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,12 +40,13 @@ import org.slf4j.LoggerFactory;
 public final class StoredQueue<T> extends JobQueue<T> {
   private static final Logger LOG = LoggerFactory.getLogger(StoredQueue.class);
 
-  /// The job whose handler runs on this thread.
-  private static final ThreadLocal<@Nullable HeldJob<?>> CURRENT_JOB = new ThreadLocal<>();
+  /// The default visibility timeout, which is how long a taken job stays hidden from other workers.
+  /// Most other queue systems have the same default.
+  private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(30);
 
   private final AtomicBoolean warned = new AtomicBoolean();
-  private final Queues queues;
-  private final String name;
+  final Queues queues;
+  final String name;
   private final Class<T> type;
   private final Payloads payloads;
 
@@ -59,7 +65,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
   @Override
   public void putIn(TextTransaction transaction, T job, JobOptions options) throws GroupFailed {
     warnIfSameIdAsCurrentJob(options);
-    byte[] command = QueueMessages.COMMANDS.encode(Queues.put(name, encode(job), options));
+    byte[] command = QueueMessages.COMMANDS.encode(putCommand(encode(job), options));
     OptimisticTransaction.stepsOf(transaction).add(QueueMachine.NAME, command);
   }
 
@@ -67,17 +73,24 @@ public final class StoredQueue<T> extends JobQueue<T> {
   public CompletableFuture<QueueAnswer.Added> add(T job, JobOptions options) {
     warnIfSameIdAsCurrentJob(options);
     try {
-      return queues.port().put(name, encode(job), options);
+      QueueCommand put = putCommand(encode(job), options);
+      return CallFuture.handedOut(
+          write(port -> queues.machine.through(port).submit(put, QueueAnswer.Added.class)));
     } catch (GroupFailed e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  QueueCommand putCommand(byte[] body, JobOptions options) {
+    long delay = TimeUnit.NANOSECONDS.convert(options.delay());
+    return new QueueCommand.Put(name, options.id(), body, delay, options.attempts());
   }
 
   /// Warns once if a handler enqueues a job with the same ID as the job that it is handling. The
   /// new job is dropped as a duplicate. This is not an error, because it may be intended: a crawler
   /// may find a page that links to itself.
   private void warnIfSameIdAsCurrentJob(JobOptions options) {
-    HeldJob<?> currentJob = CURRENT_JOB.get();
+    HeldJob<?> currentJob = HeldJob.CURRENT.get();
     if (currentJob != null && currentJob.hasSameId(name, options.id()) && !warned.getAndSet(true)) {
       LOG.warn(
           "{} enqueues a job with its own ID, which is skipped as a duplicate; use Job.continueIn"
@@ -88,7 +101,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public Subscription work(JobHandler<T> handler) {
-    return work(handler, Queues.VISIBILITY_TIMEOUT);
+    return work(handler, VISIBILITY_TIMEOUT);
   }
 
   @Override
@@ -97,73 +110,73 @@ public final class StoredQueue<T> extends JobQueue<T> {
       throw new IllegalArgumentException(
           "the visibility timeout must be at least a second, not " + time);
     }
-    return queues.work(
-        Names.require("a queue's name", name),
-        time,
-        (taken, closed) -> handle(handler, taken, closed));
+    var _ = Names.require("a queue's name", name);
+    return WorkerGroup.open(() -> new HandlerWorker<>(this, handler, time).start());
   }
 
-  private boolean handle(JobHandler<T> handler, TakenJob taken, BooleanSupplier closed)
-      throws Exception {
-    T body;
-    try {
-      body = decode(taken.body());
-    } catch (IOException | RuntimeException e) {
-      throw new UnreadableJob(e);
-    }
-    HeldJob<T> job = new HeldJob<>(this, taken);
-    CURRENT_JOB.set(job);
-    try {
-      if (closed.getAsBoolean()) {
-        return false;
-      }
-      handler.handle(body, job);
-      return true;
-    } finally {
-      CURRENT_JOB.remove();
-    }
-  }
-
+  /// Runs [JobPort#take] on another thread.
   @Override
   public CompletableFuture<List<Job<T>>> take(int max, Duration time, Duration wait) {
-    return queues.take(name, max, time, wait, taken -> new HeldJob<>(this, taken));
+    CompletableFuture<List<Job<T>>> result = new CompletableFuture<>();
+    // Carry the caller's access rights over to the other thread.
+    var takeCall = Pass.carried(() -> queues.take(name, max, time, wait));
+    queues.scheduler.execute(
+        () -> {
+          // Completing this future interrupts the wait. Cancelling it prevents a later interrupt.
+          CompletableFuture<Void> interruptSignal = new CompletableFuture<>();
+          var _ = interruptSignal.thenRun(Thread.currentThread()::interrupt);
+          var _ = result.whenComplete((_, _) -> interruptSignal.complete(null));
+          // A shutdown waits for this block, so that no job stays taken without a worker.
+          try (OrderlyStop.Work _ = queues.stop.track();
+              Subscription _ =
+                  queues.stop.add(OrderlyStop.Stage.WORK, () -> interruptSignal.complete(null))) {
+            List<TakenJob> jobs = takeCall.call();
+            interruptSignal.cancel(false); // Do not interrupt the caller's callbacks below.
+            if (!result.complete(
+                jobs.stream().<Job<T>>map(job -> new HeldJob<>(this, job)).toList())) {
+              queues.giveBack(jobs).join();
+            }
+          } catch (DcoreException | RuntimeException e) {
+            interruptSignal.cancel(false);
+            result.completeExceptionally(Failures.causeOf(e));
+          }
+        });
+    return result;
   }
 
   @Override
   public CompletableFuture<Boolean> ack(String receipt) {
-    return end(
-        receipt, attempt -> changeOne(new QueueCommand.Ack(name, attempt.job(), attempt.taken())));
+    return end(receipt, attempt -> changeOne(attempt.ack()));
   }
 
   @Override
   public CompletableFuture<Boolean> release(String receipt, Duration delay) {
-    return end(receipt, attempt -> queues.port().release(name, attempt, delay, null));
+    return end(receipt, attempt -> queues.submit(attempt.release(delay, null)));
   }
 
   @Override
   public CompletableFuture<Boolean> release(String receipt, Duration delay, String failure) {
-    return end(receipt, attempt -> queues.port().release(name, attempt, delay, failure));
+    return end(receipt, attempt -> queues.submit(attempt.release(delay, failure)));
   }
 
   @Override
   public CompletableFuture<Boolean> giveBack(String receipt, Duration delay) {
-    return end(receipt, attempt -> queues.port().giveBack(name, attempt, delay));
+    return end(receipt, attempt -> queues.submit(attempt.giveBack(delay)));
   }
 
   @Override
   public CompletableFuture<Boolean> extend(String receipt, Duration time) {
-    return withParsedReceipt(receipt, attempt -> queues.port().extend(name, attempt, time));
+    return withParsedReceipt(receipt, attempt -> queues.submit(attempt.extend(time)));
   }
 
   @Override
   public CompletableFuture<QueueAnswer.Jobs> list(boolean dead, byte[] after, int limit) {
-    return queues.calls().list(name, dead, after.clone(), limit);
+    return queues.list(name, dead, after.clone(), limit);
   }
 
   @Override
   public CompletableFuture<Optional<String>> lastFailure(long job) {
     return queues
-        .calls()
         .failures(name, List.of(job))
         .thenApply(failures -> Optional.ofNullable(failures.get(job)));
   }
@@ -190,47 +203,38 @@ public final class StoredQueue<T> extends JobQueue<T> {
     return changeAll(new QueueCommand.Delete(name, 0));
   }
 
+  @Override
+  public CompletableFuture<Long> deleteAll() {
+    // Every listing has the store's time, so this requests a minimal one.
+    return write(
+        port ->
+            list(true, new byte[0], 1)
+                .thenCompose(
+                    page -> repeat(port, new QueueCommand.Clear(name, page.nowNanos()), 0)));
+  }
+
   private CompletableFuture<Boolean> changeOne(QueueCommand command) {
-    return queues.calls().write(calls -> calls.change(command)).thenApply(jobs -> jobs > 0);
+    return write(port -> queues.change(port, command)).thenApply(jobs -> jobs > 0);
   }
 
   private CompletableFuture<Long> changeAll(QueueCommand command) {
-    return queues.calls().write(calls -> repeatUntilDone(() -> calls.change(command), 0));
-  }
-
-  @Override
-  public CompletableFuture<Long> deleteAll() {
-    return queues
-        .calls()
-        .write(
-            calls ->
-                now()
-                    .thenCompose(
-                        now ->
-                            repeatUntilDone(
-                                () -> calls.change(new QueueCommand.Clear(name, now)), 0)));
-  }
-
-  /// Returns the current time according to the replicated store. Every job listing includes that
-  /// time, so this requests a minimal one.
-  private CompletableFuture<Long> now() {
-    return list(true, new byte[0], 1).thenApply(QueueAnswer.Jobs::nowNanos);
+    return write(port -> repeat(port, command, 0));
   }
 
   /// Repeats a command until it changes no more jobs, and returns the total.
-  private CompletableFuture<Long> repeatUntilDone(
-      Supplier<CompletableFuture<Integer>> command, long totalSoFar) {
-    return command
-        .get()
+  private CompletableFuture<Long> repeat(StorePort port, QueueCommand command, long totalSoFar) {
+    return queues
+        .change(port, command)
         .thenCompose(
             jobs ->
                 jobs == 0
                     ? CompletableFuture.completedFuture(totalSoFar)
-                    : repeatUntilDone(command, totalSoFar + jobs));
+                    : repeat(port, command, totalSoFar + jobs));
   }
 
-  String name() {
-    return name;
+  /// Makes a user's write; see [StorePort#write].
+  private <R> CompletableFuture<R> write(Function<StorePort, CompletableFuture<R>> commands) {
+    return queues.machine.store().write(commands);
   }
 
   byte[] encode(T job) throws GroupFailed {
@@ -267,21 +271,17 @@ public final class StoredQueue<T> extends JobQueue<T> {
     return payloads.decode(body, type);
   }
 
-  Attempts attempts() {
-    return queues.attempts();
-  }
-
   /// Runs an acknowledge or release call. The call is tracked, so that the worker does not mistake
   /// the ended attempt for a lost job.
   private CompletableFuture<Boolean> end(
       String receipt, Function<Receipt, CompletableFuture<Boolean>> call) {
     return withParsedReceipt(
-        receipt, attempt -> attempts().end(attempt, () -> call.apply(attempt), held -> held));
+        receipt, attempt -> queues.attempts.end(attempt, () -> call.apply(attempt), held -> held));
   }
 
-  private static CompletableFuture<Boolean> withParsedReceipt(
+  private CompletableFuture<Boolean> withParsedReceipt(
       String receipt, Function<Receipt, CompletableFuture<Boolean>> call) {
-    return Receipt.parse(receipt)
+    return Receipt.parse(name, receipt)
         .map(call)
         .orElseGet(
             () ->

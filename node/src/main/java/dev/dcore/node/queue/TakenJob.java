@@ -1,5 +1,8 @@
 package dev.dcore.node.queue;
 
+import dev.dcore.kernel.queue.QueueAnswer;
+import java.util.List;
+
 /// A job that a worker has taken.
 ///
 /// @param id the job's deduplication id, or empty
@@ -7,9 +10,23 @@ package dev.dcore.node.queue;
 /// @param attempts the maximum number of attempts
 @SuppressWarnings("ArrayRecordComponent") // The body is never compared or hashed.
 public record TakenJob(Receipt receipt, String id, int attempt, int attempts, byte[] body) {
+  static List<TakenJob> allOf(String queue, QueueAnswer.Taken taken) {
+    return taken.jobs().stream()
+        .map(
+            job ->
+                new TakenJob(
+                    new Receipt(queue, job.number(), job.taken()),
+                    job.id(),
+                    job.attempts(),
+                    job.attemptsMax(),
+                    job.body()))
+        .toList();
+  }
+
   /// Describes the job for log messages.
-  public String in(String queue) {
+  @Override
+  public String toString() {
     return "job %s of the queue \"%s\" (attempt %s of %s)"
-        .formatted(receipt, queue, attempt, attempts);
+        .formatted(receipt, receipt.queue(), attempt, attempts);
   }
 }

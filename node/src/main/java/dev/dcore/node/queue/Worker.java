@@ -1,6 +1,7 @@
 package dev.dcore.node.queue;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.node.Job;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
@@ -179,7 +180,7 @@ public final class Worker<X extends Exception> {
   public void abandon() throws DcoreException, InterruptedException {
     TakenJob job = running;
     if (job != null) {
-      endAttempt(() -> port.giveBack(queue, job.receipt(), visibility));
+      endAttempt(job.receipt().giveBack(visibility));
     }
   }
 
@@ -230,7 +231,7 @@ public final class Worker<X extends Exception> {
     Outcome outcome = Outcome.CUT_SHORT;
     try (JobLease lease =
         new JobLease(
-            () -> port.extend(queue, receipt, visibility),
+            () -> port.submit(receipt.extend(visibility)),
             reason -> runner.stop(job, reason),
             () -> runner.isEnding(job),
             visibility,
@@ -246,9 +247,9 @@ public final class Worker<X extends Exception> {
       switch (outcome) {
         case Outcome.Done _ -> endAttempt(() -> ackAndPoll(receipt));
         case Outcome.Failed(String failure) ->
-            endAttempt(() -> port.release(queue, receipt, Job.delayAfter(job.attempt()), failure));
+            endAttempt(receipt.release(Job.delayAfter(job.attempt()), failure));
         case Outcome.Unreadable(String failure) -> endUnreadable(job, failure);
-        case Outcome.CutShort _ -> endAttempt(() -> port.giveBack(queue, receipt, Duration.ZERO));
+        case Outcome.CutShort _ -> endAttempt(receipt.giveBack(Duration.ZERO));
       }
     }
     unsettled = null;
@@ -258,22 +259,20 @@ public final class Worker<X extends Exception> {
       throws DcoreException, InterruptedException {
     // For a while, an unreadable job's last attempt is not counted, so that the job survives until
     // an upgraded worker can take it.
-    if (unreadable.shouldWaiveAttempt(job, scheduler.nanoTime())) {
-      endAttempt(() -> port.giveBack(queue, job.receipt(), UnreadableBackoff.DELAY_MIN));
-    } else {
-      endAttempt(
-          () -> port.release(queue, job.receipt(), UnreadableBackoff.delayAfter(job), failure));
-    }
+    endAttempt(
+        unreadable.shouldWaiveAttempt(job, scheduler.nanoTime())
+            ? job.receipt().giveBack(UnreadableBackoff.DELAY_MIN)
+            : job.receipt().release(UnreadableBackoff.delayAfter(job), failure));
   }
 
   /// Acknowledges a job and prefetches the next. If the acknowledgement is retried, it does not
   /// prefetch again, so a worker holds at most one extra job.
   private CompletableFuture<Boolean> ackAndPoll(Receipt receipt) {
     if (prefetch != null || isClosed()) {
-      return port.ack(queue, receipt);
+      return port.submit(receipt.ack());
     }
     long requestNanos = scheduler.nanoTime();
-    JobPort.Polled polled = port.ackAndPoll(queue, receipt, visibility);
+    JobPort.Polled polled = port.ackAndPoll(receipt.ack(), visibility);
     prefetch = new Prefetch(requestNanos, polled.jobs().exceptionally(_ -> List.of()));
     return polled.acked().thenApply(_ -> true);
   }
@@ -293,8 +292,13 @@ public final class Worker<X extends Exception> {
   /// timeout frees the job.
   private void giveBackPrefetched() {
     if (prefetch != null) {
-      var _ = prefetch.jobs().thenCompose(jobs -> Queues.giveBack(port, queue, jobs));
+      var _ = prefetch.jobs().thenCompose(port::giveBack);
     }
+  }
+
+  private void endAttempt(QueueCommand.ByWorker command)
+      throws DcoreException, InterruptedException {
+    endAttempt(() -> port.submit(command));
   }
 
   /// Sends the call that ends an attempt, with retries. The call has no effect if the job's own

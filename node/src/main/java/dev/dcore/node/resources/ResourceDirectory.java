@@ -80,7 +80,8 @@ public final class ResourceDirectory {
       }
 
       @Override
-      public void onFailure(String subject, ErrorCode code, String reason) { controller.onFailure(subject, code, reason);
+      public void onFailure(String subject, ErrorCode code, String reason) {
+        controller.onFailure(subject, code, reason);
       }
 
       @Override

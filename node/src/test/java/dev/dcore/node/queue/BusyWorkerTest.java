@@ -1,12 +1,12 @@
 package dev.dcore.node.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.node.JobOptions;
+import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.Retry;
 import java.lang.reflect.Proxy;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -109,7 +108,7 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   }
 
   private List<TakenJob> nextJob() {
-    return List.of(new TakenJob(new Receipt(++taken, 9), "", 1, 5, new byte[0]));
+    return List.of(new TakenJob(new Receipt("queue", ++taken, 9), "", 1, 5, new byte[0]));
   }
 
   @Override
@@ -133,8 +132,8 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   }
 
   @Override
-  public Polled ackAndPoll(String queue, Receipt receipt, Duration visibility) {
-    CompletableFuture<Boolean> acked = ack(queue, receipt);
+  public Polled ackAndPoll(QueueCommand.Ack ack, Duration visibility) {
+    CompletableFuture<Boolean> acked = submit(ack);
     calls.add("poll");
     onPoll.run();
     return new Polled(
@@ -145,29 +144,12 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   }
 
   @Override
-  public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
-    calls.add("ack " + receipt.job());
+  public CompletableFuture<Boolean> submit(QueueCommand.ByWorker command) {
+    if (command instanceof QueueCommand.GiveBack) {
+      return CompletableFuture.completedFuture(calls.add("give back " + command.number()));
+    }
+    assertInstanceOf(QueueCommand.Ack.class, command, "no job fails or takes long");
+    calls.add("ack " + command.number());
     return firstAck.isDone() ? CompletableFuture.completedFuture(true) : firstAck;
-  }
-
-  @Override
-  public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
-    return CompletableFuture.completedFuture(calls.add("give back " + receipt.job()));
-  }
-
-  @Override
-  public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
-    throw new AssertionError("a worker puts nothing");
-  }
-
-  @Override
-  public CompletableFuture<Boolean> release(
-      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
-    throw new AssertionError("no job fails");
-  }
-
-  @Override
-  public CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility) {
-    throw new AssertionError("no job takes long");
   }
 }

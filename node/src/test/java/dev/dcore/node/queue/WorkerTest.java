@@ -4,8 +4,7 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE_SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.node.JobOptions;
+import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.Retry;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,19 +111,9 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   }
 
   @Override
-  public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
-    throw new AssertionError("a worker puts nothing");
-  }
-
-  @Override
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait) {
     millis.addAndGet(takeMillis);
-    return List.of(new TakenJob(new Receipt(1, 2), "", 1, 5, new byte[0]));
-  }
-
-  @Override
-  public Polled ackAndPoll(String queue, Receipt receipt, Duration visibility) {
-    return new Polled(ack(queue, receipt), CompletableFuture.completedFuture(List.of()));
+    return List.of(new TakenJob(new Receipt("queue", 1, 2), "", 1, 5, new byte[0]));
   }
 
   @Override
@@ -144,26 +132,17 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   }
 
   @Override
-  public CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    extensions.add(answer);
-    return answer;
-  }
-
-  @Override
-  public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
-    return ended("acked");
-  }
-
-  @Override
-  public CompletableFuture<Boolean> release(
-      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
-    return ended("released");
-  }
-
-  @Override
-  public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
-    return ended("given back");
+  public CompletableFuture<Boolean> submit(QueueCommand.ByWorker command) {
+    return switch (command) {
+      case QueueCommand.Extend _ -> {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        extensions.add(answer);
+        yield answer;
+      }
+      case QueueCommand.Ack _ -> ended("acked");
+      case QueueCommand.Release _, QueueCommand.Fail _ -> ended("released");
+      case QueueCommand.GiveBack _ -> ended("given back");
+    };
   }
 
   private CompletableFuture<Boolean> ended(String how) {

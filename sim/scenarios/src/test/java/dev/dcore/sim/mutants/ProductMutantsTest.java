@@ -71,12 +71,12 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               NODE + "queue/HandlerWorker.java",
               """
               private final OrderlyStop shutdown;
-              this.shutdown = shutdown;
+              this.shutdown = queues.stop;
               Subscription close = worker::close;\
               """,
               """
               private final OrderlyStop shutdown; private final Scheduler scheduler;
-              this.shutdown = shutdown; this.scheduler = scheduler;
+              this.shutdown = queues.stop; this.scheduler = queues.scheduler;
               Subscription close = () -> scheduler.execute(() -> {
                 try { Thread.sleep(10_000); } catch (InterruptedException _) {} worker.close(); });
               """,

@@ -24,7 +24,7 @@ final class RedeliveryMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "late-take-keeps-its-jobs",
               "node/src/main/java/dev/dcore/node/queue/LateTakes.java",
-              "List<TakenJob> jobs = taken.jobs().stream().map(StoreJobs::toTakenJob).toList();",
+              "List<TakenJob> jobs = TakenJob.allOf(take.queue(), taken);",
               "List<TakenJob> jobs = List.of();",
               1));
 

@@ -19,15 +19,11 @@ import org.junit.jupiter.api.Test;
 
 /// The commands of a busy worker, with a store that does or does not combine them.
 @Tag("real-time")
-class StoreJobsTest implements StorePort {
+class QueuesTest implements StorePort, JobPort {
   private final List<String> commands = new ArrayList<>();
-  private final StoreJobs jobs =
-      new StoreJobs(
-          new QueueCalls(this),
-          new OrderlyStop(Scheduler.SYSTEM, Duration.ofSeconds(1)),
-          Scheduler.SYSTEM,
-          /* needsAudit= */ true,
-          (_, _) -> List.of());
+  private final Queues jobs =
+      new Queues(
+          this, this, new OrderlyStop(Scheduler.SYSTEM, Duration.ofSeconds(1)), Scheduler.SYSTEM);
   private boolean combines;
 
   @Test
@@ -41,7 +37,7 @@ class StoreJobsTest implements StorePort {
 
   private String finishAJob() {
     commands.clear();
-    var _ = jobs.ackAndPoll("q", new Receipt(1, 2), Duration.ofSeconds(1)).acked().join();
+    var _ = jobs.ackAndPoll(new QueueCommand.Ack("q", 1, 2), Duration.ofSeconds(1)).acked().join();
     return String.join(", ", commands);
   }
 
@@ -57,6 +53,16 @@ class StoreJobsTest implements StorePort {
     assertTrue(take.needsAudit(), "each take needs an audit");
     return CompletableFuture.completedFuture(
         QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 0, combines)));
+  }
+
+  @Override
+  public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait) {
+    throw new AssertionError("a busy worker does not wait at its agent");
+  }
+
+  @Override
+  public CompletableFuture<Boolean> submit(QueueCommand.ByWorker command) {
+    throw new AssertionError("only extensions bypass the store's port");
   }
 
   @Override
