@@ -1,6 +1,5 @@
 package dev.dcore.cli.agents;
 
-import dev.dcore.cli.agents.AgentCalls.Question;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
@@ -105,7 +104,7 @@ public final class Agents {
     }
   }
 
-  /// Calls any agent, as [AgentCalls#ask(AdminClient, Question)] does.
+  /// Calls any agent, as [AgentCalls#call] does.
   public <Q, A> A call(Endpoint<Q, A> endpoint, Q request)
       throws CommandFailed, InterruptedException {
     return failOver(
@@ -124,39 +123,29 @@ public final class Agents {
         agent -> AgentCalls.call(agent.within(AgentCalls.SURVEY_TIMEOUT), endpoint, None.NONE));
   }
 
-  /// Calls the agent that [#ofStore] selects, as [#askStore(Question)] does.
+  /// Calls the agent that [#ofStore] selects, as [AgentCalls#askStore] does.
   public <Q, A> A callStore(Endpoint<Q, A> endpoint, Q request)
       throws CommandFailed, InterruptedException {
-    return failOver(
-        endpoint.isIdempotent(),
-        () -> ofStore(""),
-        agent -> AgentCalls.callStore(agent, endpoint, request));
+    return callStore(() -> ofStore(""), endpoint, request);
   }
 
   /// Like [#callStore(Endpoint, Object)], but [#ofKeys] selects the agent.
   public <Q, A> A callKeys(Endpoint<Q, A> endpoint, Q request)
       throws CommandFailed, InterruptedException {
-    return failOver(
-        endpoint.isIdempotent(),
-        () -> ofKeys(""),
-        agent -> AgentCalls.callStore(agent, endpoint, request));
+    return callStore(() -> ofKeys(""), endpoint, request);
   }
 
   /// Like [#callStore(Endpoint, Object)], but calls any agent. Use it for services and settings,
   /// which are the same on all agents.
   public <Q, A> A callShared(Endpoint<Q, A> endpoint, Q request)
       throws CommandFailed, InterruptedException {
-    return failOver(
-        endpoint.isIdempotent(),
-        this::any,
-        agent -> AgentCalls.callStore(agent, endpoint, request));
+    return callStore(this::any, endpoint, request);
   }
 
-  /// Sends a store request to the agent that [#ofStore] selects.
-  ///
-  /// @param question a function that makes a single call to that agent
-  public <T> T askStore(Question<T> question) throws CommandFailed, InterruptedException {
-    return failOver(false, () -> ofStore(""), agent -> AgentCalls.askStore(agent, question));
+  private <Q, A> A callStore(Choice choice, Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return failOver(
+        endpoint.isIdempotent(), choice, agent -> AgentCalls.callStore(agent, endpoint, request));
   }
 
   /// Selects an agent for a store request. If the agents share a store, any agent will do.

@@ -7,7 +7,6 @@ import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.node.crdt.CrdtApi;
 import dev.dcore.node.crdt.CrdtApi.Target;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,12 +70,8 @@ final class UpdateCommands {
           find(type, acceptedKinds).orElse(target(acceptedKinds.getFirst())), key, bytes, "stored");
     }
 
-    private byte[] bytes(String value) throws CommandFailed {
-      try {
-        return raw ? Bytes.utf8(value) : MessageText.bytes(value);
-      } catch (IOException e) {
-        throw CommandFailed.usage("the value cannot be encoded: " + e.getMessage());
-      }
+    private byte[] bytes(String value) {
+      return raw ? Bytes.utf8(value) : MessageText.bytes(value);
     }
   }
 

@@ -6,7 +6,6 @@ import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.messaging.MessagingApi.Dead;
@@ -52,13 +51,10 @@ public final class DeadLettersCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       agents.options().refuseSeveral();
-      return AgentCalls.ask(
-          agents.any(),
-          agent ->
-              output.lines(
-                  Caller.of(agent).call(MessagingApi.DEAD_LETTERS, new ListDead(after, limit)),
-                  ListLetters::text),
-          AgentCalls::refused);
+      var list = new ListDead(after, limit);
+      return output.lines(
+          AgentCalls.callVerbatim(agents.any(), MessagingApi.DEAD_LETTERS, list),
+          ListLetters::text);
     }
 
     private static String text(DeadPage page) {
@@ -94,13 +90,9 @@ public final class DeadLettersCommand extends CommandGroup {
     int ask(Endpoint<Numbered, Numbered> endpoint, String verb)
         throws CommandFailed, InterruptedException {
       agents.options().refuseSeveral(); // Each agent numbers its own messages.
-      return AgentCalls.ask(
-          agents.any(),
-          agent ->
-              output.line(
-                  Caller.of(agent).call(endpoint, new Numbered(number)),
-                  reply -> verb + " message " + reply.number()),
-          AgentCalls::refused);
+      return output.line(
+          AgentCalls.callVerbatim(agents.any(), endpoint, new Numbered(number)),
+          reply -> verb + " message " + reply.number());
     }
   }
 

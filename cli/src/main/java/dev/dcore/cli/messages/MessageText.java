@@ -6,6 +6,7 @@ import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.base.Texts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -15,7 +16,7 @@ public final class MessageText {
   private MessageText() {}
 
   /// Encodes a command-line argument as a message body.
-  public static byte[] bytes(String argument) throws IOException {
+  public static byte[] bytes(String argument) {
     String text = argument.strip();
     if (text.startsWith("{") || text.startsWith("[")) {
       try (JsonParser parser = JSON.std.createParser(text)) {
@@ -27,7 +28,11 @@ public final class MessageText {
         // This is plain text that merely starts like JSON, such as "[WARN] disk full".
       }
     }
-    return JSON.std.asBytes(argument);
+    try {
+      return JSON.std.asBytes(argument);
+    } catch (IOException e) {
+      throw new UncheckedIOException("every string has a JSON form", e);
+    }
   }
 
   /// Formats a message for display.

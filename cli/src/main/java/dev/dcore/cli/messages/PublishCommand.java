@@ -6,7 +6,6 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.Messages;
-import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.topics.TopicApi;
 import java.time.Duration;
@@ -39,32 +38,22 @@ public final class PublishCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return durable ? publishDurably() : publish(agents, output, topic, null, message);
-  }
-
-  private int publishDurably() throws CommandFailed, InterruptedException {
-    return agents.askStore(
-        agent ->
-            output.line(
-                Caller.of(agent)
-                    .call(
-                        TopicApi.PUBLISH, new TopicApi.Publish(topic, MessageText.bytes(message))),
-                receipt -> "stored as message " + receipt.number()));
+    if (!durable) {
+      return publish(agents, output, topic, null, message);
+    }
+    var publish = new TopicApi.Publish(topic, MessageText.bytes(message));
+    return output.line(
+        agents.callStore(TopicApi.PUBLISH, publish),
+        receipt -> "stored as message " + receipt.number());
   }
 
   private static int publish(
       Agents agents, Output output, String topic, @Nullable String to, String message)
       throws CommandFailed, InterruptedException {
-    return AgentCalls.ask(
-        agents.any(),
-        agent ->
-            output.line(
-                Caller.of(agent)
-                    .call(
-                        MessagingApi.PUBLISH,
-                        new MessagingApi.Publish(topic, to, MessageText.bytes(message))),
-                sent -> "sent to " + (to == null ? Output.count(sent.members(), "member") : to)),
-        AgentCalls::refused);
+    var publish = new MessagingApi.Publish(topic, to, MessageText.bytes(message));
+    return output.line(
+        AgentCalls.callVerbatim(agents.any(), MessagingApi.PUBLISH, publish),
+        sent -> "sent to " + (to == null ? Output.count(sent.members(), "member") : to));
   }
 
   /// `dcore send`.
@@ -99,16 +88,10 @@ public final class PublishCommand extends AskingCommand {
       if (ttl == null) {
         return publish(agents, output, Messages.INBOX, member, message);
       }
-      return AgentCalls.ask(
-          agents.any(),
-          agent ->
-              output.line(
-                  Caller.of(agent)
-                      .call(
-                          MessagingApi.SEND_RELIABLY,
-                          new MessagingApi.SendReliably(member, ttl, MessageText.bytes(message))),
-                  receipt -> "message " + receipt.number() + " is queued for " + member),
-          AgentCalls::refused);
+      var send = new MessagingApi.SendReliably(member, ttl, MessageText.bytes(message));
+      return output.line(
+          AgentCalls.callVerbatim(agents.any(), MessagingApi.SEND_RELIABLY, send),
+          receipt -> "message " + receipt.number() + " is queued for " + member);
     }
   }
 }

@@ -4,7 +4,7 @@ import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.endpoints.Caller;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.messaging.MessagingApi.Answers;
 import dev.dcore.node.messaging.MessagingApi.AskMany;
@@ -54,16 +54,9 @@ public final class QueryCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentCalls.ask(
-        agents.any().within(timeout.plus(RequestCommand.SLACK)),
-        agent ->
-            print(
-                Caller.of(agent)
-                    .call(
-                        MessagingApi.QUERY,
-                        new AskMany(
-                            tags, new Question(name, timeout, MessageText.bytes(message))))),
-        AgentCalls::refused);
+    var query = new AskMany(tags, new Question(name, timeout, MessageText.bytes(message)));
+    AdminClient agent = agents.any().within(timeout.plus(RequestCommand.SLACK));
+    return print(AgentCalls.callVerbatim(agent, MessagingApi.QUERY, query));
   }
 
   private int print(Answers response) throws CommandFailed {

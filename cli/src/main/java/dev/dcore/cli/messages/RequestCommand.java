@@ -49,15 +49,13 @@ public final class RequestCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentCalls.ask(
-        agents.any().within(timeout.plus(SLACK)),
-        agent ->
-            output.line(
-                Caller.of(agent)
-                    .call(
-                        MessagingApi.REQUEST,
-                        new Ask(member, new Question(name, timeout, MessageText.bytes(message)))),
-                answered -> MessageText.of(answered.answer())),
-        refused -> new CommandFailed(member + " did not answer: " + refused.getMessage(), refused));
+    var ask = new Ask(member, new Question(name, timeout, MessageText.bytes(message)));
+    var answered =
+        AgentCalls.ask(
+            agents.any().within(timeout.plus(SLACK)),
+            agent -> Caller.of(agent).call(MessagingApi.REQUEST, ask),
+            refused ->
+                new CommandFailed(member + " did not answer: " + refused.getMessage(), refused));
+    return output.line(answered, shown -> MessageText.of(shown.answer()));
   }
 }

@@ -163,10 +163,8 @@ public final class TopicCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       TopicApi.Skipped answer =
           agents.callStore(TopicApi.SKIP, new TopicApi.Skip(topic, subscriber, number));
-      if (!answer.skipped() && !output.json()) {
-        throw new CommandFailed("\"" + subscriber + "\" is already past message " + number);
-      }
-      return output.line(answer, _ -> "skipped message " + number) + (answer.skipped() ? 0 : 1);
+      String past = "\"" + subscriber + "\" is already past message " + number;
+      return print(answer, answer.skipped(), "skipped message " + number, past);
     }
   }
 
@@ -241,14 +239,11 @@ public final class TopicCommand extends CommandGroup {
     private int deleteOne() throws CommandFailed, InterruptedException {
       TopicApi.Deleted answer =
           agents.callStore(TopicApi.DELETE, new TopicApi.Delete(topic, subscriber));
-      boolean deleted = answer.deleted();
-      if (!deleted && !output.json()) {
-        throw new CommandFailed(
-            subscriber == null
-                ? "there is no topic \"" + topic + "\""
-                : "\"" + topic + "\" has no subscriber \"" + subscriber + "\"");
-      }
-      return output.line(answer, _ -> "deleted") + (deleted ? 0 : 1);
+      String missing =
+          subscriber == null
+              ? "there is no topic \"" + topic + "\""
+              : "\"" + topic + "\" has no subscriber \"" + subscriber + "\"";
+      return print(answer, answer.deleted(), "deleted", missing);
     }
   }
 }

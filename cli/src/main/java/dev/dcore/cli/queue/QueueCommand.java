@@ -13,7 +13,6 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.queue.QueueApi;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,21 +93,19 @@ public final class QueueCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      String singleJob = job;
-      return singleJob == null
+      return job == null
           ? putLines()
-          : agents.askStore(agent -> output.line(put(agent, singleJob), Put::text));
+          : output.line(agents.callStore(QueueApi.PUT, request(job)), Put::text);
     }
 
-    private QueueApi.Added put(AdminClient agent, String text) throws IOException {
-      var put = new QueueApi.Put(queue, id, delay, attempts, MessageText.bytes(text));
-      return Caller.of(agent).call(QueueApi.PUT, put);
+    private QueueApi.Put request(String text) {
+      return new QueueApi.Put(queue, id, delay, attempts, MessageText.bytes(text));
     }
 
     /// Adds one job through this agent, and returns the agent so that the next job can use it too.
     private AdminClient putAt(AdminClient agent, String text)
         throws CommandFailed, InterruptedException {
-      var _ = AgentCalls.askStore(agent, client -> put(client, text));
+      var _ = AgentCalls.callStore(agent, QueueApi.PUT, request(text));
       return agent;
     }
 
@@ -226,14 +223,9 @@ public final class QueueCommand extends CommandGroup {
     /// @param held whether the receipt was still valid
     /// @param text the message to print on success
     int print(Record answer, boolean held, String text) throws CommandFailed {
-      if (!held && !output.json()) {
-        throw new CommandFailed(
-            "job "
-                + receipt
-                + " is no longer yours: it timed out and another worker took it, "
-                + "it is already done, or the store was restored");
-      }
-      return output.line(answer, _ -> text) + (held ? 0 : 1);
+      String lost =
+          " is no longer yours: it timed out and another worker took it, it is already done, or the store was restored";
+      return print(answer, held, text, "job " + receipt + lost);
     }
   }
 
@@ -421,11 +413,8 @@ public final class QueueCommand extends CommandGroup {
     /// @param jobs the number of jobs that were changed
     /// @param missing the error if the user named a job, and it was not changed
     int print(Record answer, String verb, long jobs, String missing) throws CommandFailed {
-      if (jobs == 0 && !output.json()) {
-        throw new CommandFailed(
-            dead ? "no job is dead" : job == null ? "the queue has no jobs" : missing);
-      }
-      return output.line(answer, _ -> verb + " " + Output.count(jobs, "job")) + (jobs == 0 ? 1 : 0);
+      String none = dead ? "no job is dead" : job == null ? "the queue has no jobs" : missing;
+      return print(answer, jobs > 0, verb + " " + Output.count(jobs, "job"), none);
     }
   }
 
