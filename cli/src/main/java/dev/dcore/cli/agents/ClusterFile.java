@@ -81,6 +81,9 @@ public record ClusterFile(
   public static final String NAME = "cluster.json";
   private static final long FORMAT = 1;
 
+  /// The values with which an optional field is left out of the file.
+  private static final List<Object> UNSET = List.of(List.of(), "", false, 0, 0L);
+
   public ClusterFile {
     applications = List.copyOf(applications);
     servers = List.copyOf(servers);
@@ -198,48 +201,24 @@ public record ClusterFile(
             .with("cluster", cluster)
             .with("coordinator", coordinator)
             .with("nodes", nodes.stream().map(RecordedNode::json).toList());
-    if (!detection.isEmpty()) {
-      json.put("wish", detection);
-    }
-    if (!voters.isEmpty()) {
-      json.put("voters", voters);
-    }
-    if (memory > 0) {
-      json.put("memory", memory);
-    }
-    if (!transport.isEmpty()) {
-      json.put("transport", transport);
-    }
-    if (guarded) {
-      json.put("protected", true);
-    }
-    if (!servers.isEmpty()) {
-      json.put("servers", servers);
-    }
-    if (dns > 0) {
-      json.put("dns", dns);
-    }
-    if (!applications.isEmpty()) {
-      json.put("applications", applications);
-    }
-    if (!state.isEmpty()) {
-      json.put("state", state);
-    }
-    if (etcd > 0) {
-      json.put("etcd", etcd);
-    }
-    if (etcdInsecure) {
-      json.put("etcdInsecure", true);
-    }
-    if (!etcdOptions.isEmpty()) {
-      json.put("etcdOptions", etcdOptions);
-    }
-    if (electionMillis > 0) {
-      json.put("electionMillis", electionMillis);
-    }
-    if (sharedKeys) {
-      json.put("sharedKeys", true);
-    }
+    JsonObject optional =
+        new JsonObject()
+            .with("wish", detection)
+            .with("voters", voters)
+            .with("memory", memory)
+            .with("transport", transport)
+            .with("protected", guarded)
+            .with("servers", servers)
+            .with("dns", dns)
+            .with("applications", applications)
+            .with("state", state)
+            .with("etcd", etcd)
+            .with("etcdInsecure", etcdInsecure)
+            .with("etcdOptions", etcdOptions)
+            .with("electionMillis", electionMillis)
+            .with("sharedKeys", sharedKeys);
+    optional.values().removeAll(UNSET);
+    json.putAll(optional);
     return json;
   }
 
