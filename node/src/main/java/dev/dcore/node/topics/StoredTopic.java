@@ -3,6 +3,7 @@ package dev.dcore.node.topics;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeptHandler;
 import dev.dcore.node.KeptMessage;
@@ -13,6 +14,7 @@ import dev.dcore.node.TextTransaction;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.base.Texts;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.store.MachineSteps;
 import dev.dcore.node.store.OptimisticTransaction;
 import dev.dcore.node.topics.TopicFollower.Reading;
 import dev.dcore.node.topics.TopicPort.Cursor;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -38,7 +41,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
     this.name = Texts.requireEncodable(name);
     this.type = type;
     this.payloads = payloads;
-    this.publisher = topics.publisher(name);
+    this.publisher = new TopicPublisher(topics.calls, name, topics.scheduler);
   }
 
   @Override
@@ -57,7 +60,11 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   @Override
   public void publishIn(TextTransaction transaction, T message) throws GroupFailed {
-    topics.publish(OptimisticTransaction.stepsOf(transaction), name, encode(message));
+    MachineSteps steps = OptimisticTransaction.stepsOf(transaction);
+    List<byte[]> bodies = List.of(encode(message));
+    var publish = new TopicCommand.Publish(name, topics.scheduler.currentMillis(), bodies);
+    steps.add(TopicMachine.NAME, TopicMessages.COMMANDS.encode(publish));
+    steps.upgradeBy(TopicMachine.NAME, TopicMachine.upgrade());
   }
 
   @Override
@@ -78,7 +85,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   @Override
   public void ackIn(TextTransaction transaction, KeptMessage message) {
-    topics.deliveries().ack(OptimisticTransaction.stepsOf(transaction), name, message);
+    topics.deliveries.ack(OptimisticTransaction.stepsOf(transaction), name, message);
   }
 
   @Override
@@ -99,13 +106,13 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   @Override
   public CompletableFuture<Long> find(Instant time) {
-    return topics.calls().find(name, time);
+    return topics.calls.find(name, time);
   }
 
   @Override
   public CompletableFuture<Void> seek(String subscriber, Instant to) {
     return topics
-        .calls()
+        .calls
         .write(
             calls ->
                 find(to)
@@ -122,7 +129,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
   @Override
   public CompletableFuture<Boolean> skip(String subscriber, long number) {
     var skip = new TopicCommand.Skip(name, Topics.subscriber(subscriber), number);
-    return topics.calls().write(calls -> topics.skip(calls, skip));
+    return topics.calls.write(calls -> topics.skip(calls, skip));
   }
 
   @Override
@@ -171,7 +178,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
   }
 
   private CompletableFuture<Boolean> change(TopicCommand command) {
-    return topics.calls().write(calls -> calls.change(command));
+    return topics.calls.write(calls -> calls.change(command));
   }
 
   @Override

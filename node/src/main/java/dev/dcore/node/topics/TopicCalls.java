@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /// Sends typed commands and queries to the [TopicMachine], the replicated state machine that stores
 /// durable topics.
-public record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> machine) {
+record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> machine) {
   TopicCalls(StorePort store) {
     this(
         new MachineCalls<>(
@@ -49,7 +49,7 @@ public record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> 
   /// machine reports that no work remains.
   ///
   /// @return whether the command changed anything
-  public CompletableFuture<Boolean> change(TopicCommand command) {
+  CompletableFuture<Boolean> change(TopicCommand command) {
     return submit(command, TopicAnswer.Changed.class)
         .thenCompose(
             done ->
@@ -58,8 +58,13 @@ public record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> 
                     : CompletableFuture.completedFuture(done.changed()));
   }
 
+  /// Returns the page of topics that follows the name `after`.
+  CompletableFuture<TopicAnswer.Topics> list(String after, ReadLevel level) {
+    return machine.ask(new TopicQuestion.Topics(after), level, TopicAnswer.Topics.class);
+  }
+
   /// Returns the number of the first message that was published at or after `time`.
-  public CompletableFuture<Long> find(String topic, Instant time) {
+  CompletableFuture<Long> find(String topic, Instant time) {
     TopicQuestion find = new TopicQuestion.Find(topic, Math.max(0, time.toEpochMilli()));
     return machine
         .ask(find, ReadLevel.LINEARIZABLE, TopicAnswer.Found.class)

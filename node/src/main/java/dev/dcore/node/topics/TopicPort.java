@@ -8,8 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The operations for reading a durable topic. [LocalTopics] implements them on the node's own
-/// replica. [AgentTopics] calls a remote agent, which may run any release, and long-polls it for
-/// messages.
+/// replica. [AgentTopics] calls a remote agent, and long-polls it for messages.
 ///
 /// A *subscriber* is a named position in a topic, saved in the store. Only the consumer that holds
 /// the subscriber's lease may read from it, and that consumer is called its *reader*.

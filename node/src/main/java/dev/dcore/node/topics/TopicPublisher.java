@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Publishes messages to a durable topic, in order. Messages that arrive while a batch is in flight
 /// form the next batch, so a fast publisher needs few log entries. Thread-safe.
-public final class TopicPublisher {
+final class TopicPublisher {
   /// The queue's capacity, which is about what the store can write in a few seconds. Publishing
   /// fails while the queue is full.
   private static final long QUEUE_BYTES_MAX = 64L << 20;
@@ -51,7 +51,7 @@ public final class TopicPublisher {
   /// Queues a message. The returned future completes with the message's number once it is stored.
   ///
   /// @param body the message, which must be small enough for a single publish command
-  public CompletableFuture<Long> publish(byte[] body) {
+  CompletableFuture<Long> publish(byte[] body) {
     return calls.write(
         fenced -> enqueue(new PendingMessage(body, fenced, handedOut(new CallFuture<>(() -> {})))));
   }

@@ -95,7 +95,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
           }
         });
     // The wait ends early if the caller's access is revoked.
-    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler());
+    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler);
     try {
       return new ReadPage(
           store.origin(),
@@ -138,7 +138,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
     Cursor cursor = new Cursor(requireName(scan.topic()), scan.from(), scan.number(), 0);
     CompletableFuture<Page> pendingPage = topics.scan(cursor, scan.waitTime(), page -> page);
     request.onAbandoned(scan.waitTime().isPositive(), () -> pendingPage.complete(NO_PAGE));
-    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler());
+    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler);
     return new ScanPage(
         store.origin(), scan.topic(), messages(page, request), page.born(), page.afterRestore());
   }

@@ -5,10 +5,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
-import dev.dcore.kernel.topic.TopicMachine;
-import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.node.Group;
-import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Job;
 import dev.dcore.node.KeptHandler;
 import dev.dcore.node.KeptTopic;
@@ -21,7 +18,6 @@ import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.Payloads;
-import dev.dcore.node.store.MachineSteps;
 import dev.dcore.node.store.Retry;
 import dev.dcore.node.store.StorePort;
 import dev.dcore.node.topics.TopicFollower.Reading;
@@ -29,7 +25,6 @@ import dev.dcore.node.topics.TopicPort.Cursor;
 import dev.dcore.node.topics.TopicPort.Page;
 import dev.dcore.node.topics.TopicPort.Progress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,21 +45,17 @@ public final class Topics {
 
   private static final Duration SKIP_PAUSE = Duration.ofMillis(250);
 
+  final TopicCalls calls;
+  final Scheduler scheduler;
+  final Deliveries deliveries = new Deliveries();
   private final TopicPort port;
-  private final TopicCalls calls;
   private final OrderlyStop stop;
-  private final Scheduler scheduler;
-  private final Deliveries deliveries = new Deliveries();
 
   public Topics(TopicPort port, StorePort store, OrderlyStop stop, Scheduler scheduler) {
     this.port = port;
     this.calls = new TopicCalls(store);
     this.stop = stop;
     this.scheduler = scheduler;
-  }
-
-  Scheduler scheduler() {
-    return scheduler;
   }
 
   /// One request for a page.
@@ -77,31 +68,11 @@ public final class Topics {
     return new StoredTopic<>(this, name, type, payloads);
   }
 
-  public TopicCalls calls() {
-    return calls;
-  }
-
-  Deliveries deliveries() {
-    return deliveries;
-  }
-
-  /// Adds a message to a transaction, so that it is published when the transaction commits.
-  public void publish(MachineSteps steps, String topic, byte[] body) {
-    TopicCommand publish =
-        new TopicCommand.Publish(topic, scheduler.currentMillis(), List.of(body));
-    steps.add(TopicMachine.NAME, TopicMessages.COMMANDS.encode(publish));
-    steps.upgradeBy(TopicMachine.NAME, TopicMachine.upgrade());
-  }
-
-  public TopicPublisher publisher(String topic) {
-    return new TopicPublisher(calls, topic, scheduler);
-  }
-
   /// Validates a subscriber's name, and returns it. The name must not be empty, because commands
   /// use the empty name to refer to the whole topic.
   ///
   /// @throws IllegalArgumentException if the name is invalid
-  public static String subscriber(String name) {
+  static String subscriber(String name) {
     return Names.require("a subscriber's name", name);
   }
 
@@ -109,7 +80,7 @@ public final class Topics {
   ///
   /// @throws IllegalArgumentException if the topic's name is invalid
   /// @throws IllegalStateException if the shutdown has begun
-  public <T> Subscription subscribe(
+  <T> Subscription subscribe(
       Reading reading, Payloads payloads, Class<T> type, KeptHandler<T> handler) {
     var _ = Names.require("a topic's name", reading.topic());
     AtomicReference<@Nullable TopicFollower> currentFollower = new AtomicReference<>();
@@ -142,11 +113,11 @@ public final class Topics {
           if (previous != null) {
             follower.continueAfter(previous);
           }
-          return start(reading, follower, follower::close);
+          return start(reading, follower);
         });
   }
 
-  private HandlerRun start(Reading reading, TopicFollower follower, Subscription close) {
+  private HandlerRun start(Reading reading, TopicFollower follower) {
     Subscription stopHook = stop.add(OrderlyStop.Stage.WORK, () -> finish(follower));
     Runnable loop =
         () -> {
@@ -157,7 +128,7 @@ public final class Topics {
                 "A reader of \"{}\" stopped after an error: {}", reading.topic(), e.getMessage());
           }
         };
-    return new HandlerRun(stop, follower::close, close).start("dcore-subscriber", loop);
+    return new HandlerRun(stop, follower::close, follower::close).start("dcore-subscriber", loop);
   }
 
   private static void finish(TopicFollower follower) throws InterruptedException {
@@ -172,7 +143,7 @@ public final class Topics {
 
   /// Waits for a named subscriber's next messages, by calling [TopicPort#follow] on another thread.
   /// The caller can end the wait by completing or cancelling the future.
-  public <P> CompletableFuture<P> follow(
+  <P> CompletableFuture<P> follow(
       Progress progress, Duration lease, Duration wait, Function<Page, P> wrap) {
     return read(remaining -> port.follow(progress, lease, remaining), progress, wait, wrap);
   }
@@ -189,7 +160,7 @@ public final class Topics {
 
   /// Saves a reader's progress and releases its lease, by calling [TopicPort#release] on another
   /// thread.
-  public CompletableFuture<Void> release(Progress progress) {
+  CompletableFuture<Void> release(Progress progress) {
     return supply(
         () -> {
           port.release(progress, Group.TIMEOUT);
@@ -207,10 +178,6 @@ public final class Topics {
               return Failures.join(fenced.machine().submit(skip, TopicAnswer.Changed.class))
                   .changed();
             } catch (DcoreException e) {
-              if (e.code() == ErrorCode.UNSUPPORTED) {
-                throw new GroupFailed(
-                    e.code(), "a message can be skipped only when all agents are upgraded");
-              }
               if (e.code() != ErrorCode.FAILED_PRECONDITION || retries == SKIP_RETRIES) {
                 throw e;
               }

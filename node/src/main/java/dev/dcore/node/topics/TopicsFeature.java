@@ -4,7 +4,6 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
-import dev.dcore.kernel.topic.TopicQuestion;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
@@ -44,8 +43,7 @@ public final class TopicsFeature implements Feature, Served {
     reports.contributeToStore(
         report ->
             calls
-                .machine()
-                .ask(new TopicQuestion.Topics(""), ReadLevel.LOCAL, TopicAnswer.Topics.class)
+                .list("", ReadLevel.LOCAL)
                 .thenAccept(page -> report.topics(page.topics().size())));
   }
 
@@ -61,10 +59,7 @@ public final class TopicsFeature implements Feature, Served {
   ///
   /// @param after the last name of the previous page; empty for the first page
   public CompletableFuture<TopicAnswer.Topics> list(String after) {
-    return topics
-        .calls()
-        .machine()
-        .ask(new TopicQuestion.Topics(after), ReadLevel.LINEARIZABLE, TopicAnswer.Topics.class);
+    return topics.calls.list(after, ReadLevel.LINEARIZABLE);
   }
 
   /// Returns the largest backlogs, read from this node's replica.
@@ -74,9 +69,8 @@ public final class TopicsFeature implements Feature, Served {
 
   private CompletableFuture<List<Backlog>> localBacklogs(String after, List<Backlog> soFar) {
     return topics
-        .calls()
-        .machine()
-        .ask(new TopicQuestion.Topics(after), ReadLevel.LOCAL, TopicAnswer.Topics.class)
+        .calls
+        .list(after, ReadLevel.LOCAL)
         .thenCompose(
             page -> {
               Stream<Backlog> found =
