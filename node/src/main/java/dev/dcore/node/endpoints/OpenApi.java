@@ -273,7 +273,7 @@ public final class OpenApi {
         withDescription(alias, "The older name of `" + part.name + "`.").put("deprecated", true);
         properties.putIfAbsent(part.alias, alias);
       }
-      // For a renamed field, require the old name, because earlier releases send only that name.
+      // For a renamed field, require the old name, because every agent sends that name.
       String requiredName = part.alias == null ? part.name : part.alias;
       if (!part.mayBeAbsent() && !required.contains(requiredName)) {
         required.add(requiredName);

@@ -27,15 +27,15 @@ public @interface Param {
   long max() default Long.MAX_VALUE;
 
   /// The default value, written as in a query string. Clients omit a parameter that has its default
-  /// value, so the request also works with older agents that lack the parameter. The default may
-  /// lie outside [#min] and [#max].
+  /// value, so the request also works with an agent that lacks the parameter. The default may lie
+  /// outside [#min] and [#max].
   String orElse() default "";
 
   /// The error message for an invalid value. By default it is derived from the type and bounds.
   String refusal() default "";
 
   /// Whether a boolean parameter treats every value except `true` as false, instead of rejecting a
-  /// misspelt value. Use this only for parameters that behaved this way in an earlier release.
+  /// misspelt value. Do not use this for a new parameter.
   boolean lenient() default false;
 
   /// If positive, the component is sent as the request's body, and this is its maximum size in
