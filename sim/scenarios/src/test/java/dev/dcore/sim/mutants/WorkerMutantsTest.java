@@ -20,7 +20,7 @@ class WorkerMutantsTest extends ScenarioMutantsTest {
               "case Outcome.Done _ -> endAttempt(() -> ackAndPoll(receipt));",
               "case Outcome.Done _ ->"
                   + " endAttempt(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
-              51),
+              138),
           new Mutant(
               "strands-the-next-job-of-a-closed-worker",
               WORKER,
