@@ -81,6 +81,9 @@ final class Quorums {
   private final Set<Phase> phases = new LinkedHashSet<>();
   private final Map<NodeId, Link> links = new LinkedHashMap<>();
 
+  /// The names of the replicas whose last reply [ignored marks][Rows#ignoresMarks].
+  private final Set<String> ignoringMarks = new LinkedHashSet<>();
+
   private @Nullable List<Member> cachedLiveMembers;
   private long cachedRosterChanges;
   private @Nullable VoterList cachedVoters;
@@ -475,14 +478,15 @@ final class Quorums {
 
     /// Returns whether a majority of the counting replicas is not enough, for one of two reasons:
     ///
-    /// - A member that ignores marks runs. Its majorities may contain no counting replica.
+    /// - A replica ignores marks. Its majorities may contain no counting replica, and it may be
+    ///   running behind a partition.
     /// - The counting respondents are all new and still empty, and others have yet to answer.
     private boolean needsMajorityOfAll() {
       if (census.allCount() || voters.complete() != null) {
         return false;
       }
       boolean isSource = census.counts(self.name()) && !replica.seen().floors().isEmpty();
-      return links.values().stream().anyMatch(link -> link.ignoresMarks)
+      return ignoringMarks.stream().anyMatch(census.names()::contains)
           || (!isSpread
               && !isSource
               && !hasSource
@@ -575,7 +579,6 @@ final class Quorums {
     private final String name;
     private final Deque<Item> queue = new ArrayDeque<>();
     private boolean busy;
-    private boolean ignoresMarks;
 
     Link(Member member) {
       this.member = member;
@@ -636,7 +639,11 @@ final class Quorums {
       }
       var _ = replica.merge(theirs, rows, true);
       List<Item> unanswered = new ArrayList<>();
-      ignoresMarks = reply.ignoresMarks();
+      if (reply.ignoresMarks()) {
+        ignoringMarks.add(name);
+      } else {
+        ignoringMarks.remove(name);
+      }
       int fetched = 0;
       for (Item item : items) {
         if (!item.phase().isSpread && fetched == rows.size()) {

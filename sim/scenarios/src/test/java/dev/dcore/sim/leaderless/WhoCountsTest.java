@@ -81,6 +81,29 @@ class WhoCountsTest {
   }
 
   @Test
+  void aMemberThatIgnoresMarksDoesSoBehindAPartitionUntilItIsUpgraded() {
+    Trio trio = marked(THREE, "LLL----");
+    SimProcess n7 = trio.cluster.nodes().getLast();
+    n7.services(List.of(host -> new Leaderless(Forged.reportingNoMarks(host), THREE)));
+    trio.restart(n7);
+    trio.enrolAll();
+    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+
+    cutOff(trio, 3);
+    trio.cluster.simulation().runFor(Duration.ofMinutes(1).toNanos());
+    String refusal = write(trio, 0, MAJORITY).sentence();
+    assertTrue(refusal.contains("needs 4 of 7 replicas"), refusal);
+
+    trio.heal();
+    n7.services(List.of(host -> new Leaderless(host, THREE)));
+    trio.restart(n7);
+    trio.cluster.simulation().runFor(Duration.ofMinutes(2).toNanos());
+    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+    cutOff(trio, 3);
+    assertEquals(Refusal.NONE, write(trio, 0, MAJORITY));
+  }
+
+  @Test
   void unmarkedMembersCountUntilTheLastServerIsMarked() {
     Trio trio = enrolled(THREE, "LL-----");
     cutOff(trio, 3);
