@@ -123,11 +123,17 @@ public final class Preemptible implements CodeTransform {
     this.spinLoops = shared || points.isEmpty() ? null : new SpinLoops(original);
   }
 
+  /// Returns the number of the method's first preemption point. In the product's own code it does
+  /// not depend on packages, so that moving a class changes no run.
   static int firstSite(ClassModel type, MethodModel method) {
-    return (name(type) + method.methodName() + method.methodType())
-            .replace(GeneratedClasses.SUFFIX, "")
-            .hashCode()
-        * 1_021;
+    String name = name(type);
+    String signature =
+        ProductPoints.isProduct(name)
+            ? name.substring(name.lastIndexOf('/'))
+                + method.methodName()
+                + method.methodTypeSymbol().parameterCount()
+            : name + method.methodName() + method.methodType();
+    return signature.replace(GeneratedClasses.SUFFIX, "").hashCode() * 1_021;
   }
 
   /// Inserts preemption points into a class of the user's own, and prepares it for a

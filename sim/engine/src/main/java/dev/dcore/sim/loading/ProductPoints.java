@@ -36,8 +36,11 @@ public final class ProductPoints implements ClassFileTransformer {
   }
 
   private static boolean shouldInstrument(@Nullable ClassLoader loader, String name) {
-    return LOADER.equals(loader)
-        && (name.startsWith("dev/dcore/node/") || name.startsWith("dev/dcore/io/"));
+    return LOADER.equals(loader) && isProduct(name);
+  }
+
+  static boolean isProduct(String internalName) {
+    return internalName.startsWith("dev/dcore/node/") || internalName.startsWith("dev/dcore/io/");
   }
 
   @Override
