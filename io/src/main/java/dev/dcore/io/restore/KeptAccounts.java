@@ -14,9 +14,9 @@ import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.restore.Era;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.NamedMachines;
-import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.UnknownQuery;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.io.IOException;
@@ -83,7 +83,7 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
     /// @param state a snapshot that was prepared for a backup. Such a snapshot includes the store's
     ///   lineage
     public static Source of(StateView state) {
-      byte[] lineage = ReplicatedState.system(state, Era.LINEAGE);
+      byte[] lineage = SystemRecords.get(state, Era.LINEAGE);
       byte[] query = NamedMachines.request(AccessMachine.NAME, AccessMachine.readAccounts());
       try {
         Stored stored =

@@ -13,10 +13,10 @@ import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.Lease;
-import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.mvcc.KeySpace;
 import dev.dcore.kernel.store.mvcc.KvLayout;
 import dev.dcore.kernel.store.mvcc.LeaseKind;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ public final class StandaloneStoreFormat1 {
   /// Whether a state is that of a Raft group, which always has a valid term record. In format 1 a
   /// user may have stored text under the same key, but text does not begin with a zero byte.
   public static boolean isGroupState(StateView state) {
-    byte[] record = ReplicatedState.system(state, "term");
+    byte[] record = SystemRecords.get(state, "term");
     long term = record == null || record.length != Long.BYTES ? 0 : Bytes.getLong(record, 0);
     return term > 0 && term < TERMS_MAX;
   }

@@ -31,6 +31,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.TokenOrigin;
 import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -174,7 +175,7 @@ final class GroupState {
 
   /// Returns the position that [#markUnconfirmed] recorded, or 0 if the state has no such mark.
   static long unconfirmed(StateView state) {
-    byte[] last = ReplicatedState.system(state, UNCONFIRMED);
+    byte[] last = SystemRecords.get(state, UNCONFIRMED);
     return last == null || last.length == 0 ? 0 : Bytes.getLong(last, 0);
   }
 
@@ -203,8 +204,8 @@ final class GroupState {
   }
 
   static Boundary boundary(StateView state, List<NodeId> initialVoters) {
-    byte[] term = ReplicatedState.system(state, TERM);
-    byte[] configuration = ReplicatedState.system(state, CONFIGURATION);
+    byte[] term = SystemRecords.get(state, TERM);
+    byte[] configuration = SystemRecords.get(state, CONFIGURATION);
     return new Boundary(
         state.position(),
         term == null ? 0 : Bytes.getLong(term, 0),
@@ -226,7 +227,7 @@ final class GroupState {
 
   /// Returns whether the state is a node's unreplicated store and has the current format.
   static boolean own(StateView state) {
-    return StandaloneStoreFormat1.isGroupState(state) && ReplicatedState.system(state, OWN) != null;
+    return StandaloneStoreFormat1.isGroupState(state) && SystemRecords.get(state, OWN) != null;
   }
 
   boolean own() {

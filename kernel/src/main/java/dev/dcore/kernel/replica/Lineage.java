@@ -8,7 +8,7 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.restore.Era;
-import dev.dcore.kernel.store.ReplicatedState;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -36,7 +36,7 @@ final class Lineage {
   ///
   /// @param group the group number of the replica that holds the state
   static long of(StateView state, long group) {
-    byte[] record = ReplicatedState.system(state, RECORD);
+    byte[] record = SystemRecords.get(state, RECORD);
     if (record != null) {
       return Bytes.getLong(record, 0);
     }
@@ -51,8 +51,8 @@ final class Lineage {
   static StateView addToBackup(OrderedBytes fork, long group) {
     StateStore store = new StateStore(fork);
     long lineage = of(store.latest(), group);
-    if (lineage != UNKNOWN && ReplicatedState.system(store.latest(), RECORD) == null) {
-      store.annotate(ReplicatedState.systemKey(RECORD), Bytes.ofLong(lineage));
+    if (lineage != UNKNOWN && SystemRecords.get(store.latest(), RECORD) == null) {
+      store.annotate(SystemRecords.key(RECORD), Bytes.ofLong(lineage));
     }
     return store.snapshot();
   }
@@ -64,7 +64,7 @@ final class Lineage {
   /// @param records the system records that the restore will write, to which the voters are added
   static void recordFormerVoters(StateView backup, SortedMap<String, byte[]> records) {
     List<NodeId> voters = voters(backup);
-    if (!voters.isEmpty() && ReplicatedState.system(backup, RECORD) == null) {
+    if (!voters.isEmpty() && SystemRecords.get(backup, RECORD) == null) {
       records.put(FORMER_VOTERS, Configuration.of(voters).encode());
     }
   }
@@ -87,7 +87,7 @@ final class Lineage {
   }
 
   static List<NodeId> formerVoters(StateView state) {
-    byte[] record = ReplicatedState.system(state, FORMER_VOTERS);
+    byte[] record = SystemRecords.get(state, FORMER_VOTERS);
     return record == null ? List.of() : Configuration.decode(record).voters();
   }
 }

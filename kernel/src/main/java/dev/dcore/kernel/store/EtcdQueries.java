@@ -86,7 +86,7 @@ public final class EtcdQueries {
   static EtcdResponse.ClusterId clusterId(StateHistory state, long revision) {
     byte[] id = state.get(KvLayout.clusterIdKey());
     return new EtcdResponse.ClusterId(
-        revision, id == null ? 0 : Bytes.getLong(id, 0), state.hasLabelId());
+        revision, id == null ? 0 : Bytes.getLong(id, 0), ReplicatedState.hasLabelId(state.view()));
   }
 
   private static EtcdResponse.Txn evaluateTxn(Txn txn, EtcdReads reads, long revision)

@@ -168,7 +168,7 @@ final class HistoryPages {
                 entry.position(),
                 0,
                 0)
-            : KvState.item(entry);
-    return new KvChange(item, Optional.ofNullable(previous).map(KvState::item));
+            : KvItems.of(entry);
+    return new KvChange(item, Optional.ofNullable(previous).map(KvItems::of));
   }
 }

@@ -1,22 +1,25 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.List;
 
 /// Prevents different standalone (unreplicated) stores from issuing the same ids.
 ///
-/// A store derives each [id][StateWriter#uniqueId], such as a lease id, from a log position. Every
-/// standalone store's log starts at the same position. If a client failed over to another store,
-/// its ids would therefore collide with ids that the other store has issued. To prevent this, each
-/// store adds its own offset to the position.
+/// A store derives each [id][#uniqueId], such as a lease id, from a log position. Every standalone
+/// store's log starts at the same position. If a client failed over to another store, its ids would
+/// therefore collide with ids that the other store has issued. To prevent this, each store adds its
+/// own offset to the position.
 ///
 /// The offset is a hash of the store's Raft configuration, which lists its only voter. It is saved
 /// in the system record that marks the store as standalone. That record's value is the offset plus
 /// 1.
-final class IdOffset {
+@Internal
+public final class IdOffset {
   /// The upper bound of the offset. A restore from a backup moves the log position beyond this
   /// value, so ids keep increasing across a restore.
   private static final long OFFSET_MAX = 1L << 30;
@@ -34,8 +37,8 @@ final class IdOffset {
   /// Computes the offset, and returns the writes that save it. Returns no writes for a replicated
   /// store.
   static List<Change> choose(StateView state) {
-    byte[] voters = ReplicatedState.system(state, CONFIGURATION);
-    if (voters == null || ReplicatedState.system(state, STANDALONE_RECORD) == null) {
+    byte[] voters = SystemRecords.get(state, CONFIGURATION);
+    if (voters == null || SystemRecords.get(state, STANDALONE_RECORD) == null) {
       return List.of();
     }
     long hash = 0;
@@ -43,21 +46,27 @@ final class IdOffset {
       hash = Mix.combine(hash, b);
     }
     byte[] record = Bytes.ofLong(1 + Math.floorMod(hash, OFFSET_MAX));
-    return List.of(new Change.Overwrite(ReplicatedState.systemKey(STANDALONE_RECORD), record));
+    return List.of(new Change.Overwrite(SystemRecords.key(STANDALONE_RECORD), record));
+  }
+
+  /// Returns an id for an object that the command creates. Ids increase with the log position, and
+  /// equal it in a replicated store.
+  public static long uniqueId(StateWriter state) {
+    return state.position() + of(state.before().view());
   }
 
   /// Returns the id for a newly granted lease. Without an offset, this is the current log position.
   /// With an offset, the id would equal a future log position, and a [KvMutation.PutForTime] at
   /// that position would choose the same lease id. Adding [#LEASE_BASE] prevents that collision.
   static long leaseId(StateWriter state) {
-    long id = state.uniqueId();
+    long id = uniqueId(state);
     return id == state.position() ? id : LEASE_BASE + id;
   }
 
   /// Returns the store's offset, or 0 if the store is replicated or has been restored. A restored
   /// store needs no offset, because its log positions are derived from the time of the restore.
   static long of(StateView state) {
-    byte[] record = ReplicatedState.system(state, STANDALONE_RECORD);
-    return record == null || ReplicatedState.era(state) > 0 ? 0 : Bytes.getLong(record, 0) - 1;
+    byte[] record = SystemRecords.get(state, STANDALONE_RECORD);
+    return record == null || SystemRecords.era(state) > 0 ? 0 : Bytes.getLong(record, 0) - 1;
   }
 }

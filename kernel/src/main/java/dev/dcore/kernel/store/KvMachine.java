@@ -221,7 +221,7 @@ public final class KvMachine implements StateMachine {
       return revisionUnavailable(get.at(), state);
     }
     Entry found = state.entry(KvLayout.data(get.key()), get.at());
-    return KvState.found(state.position(), found == null ? null : KvState.item(found));
+    return KvState.found(state.position(), found == null ? null : KvItems.of(found));
   }
 
   private static KvAnswer onScan(KvQuery.Scan scan, StateHistory state) {

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.transport.EnumCodes;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
@@ -40,13 +39,6 @@ public final class KvMessages {
           KvCompare.Relation.LESS,
           KvCompare.Relation.GREATER);
 
-  static final RecordCodec<KeyRange> RANGE =
-      RecordCodec.<KeyRange>of("range")
-          .bytes(1, KeyRange::from)
-          .bytes(2, range -> endOf(range))
-          .flag(3, range -> range.to() == null)
-          .build(in -> new KeyRange(in.bytes(1), in.flag(3) ? null : in.bytes(2)));
-
   private static final RecordCodec<KvOp.Put> PUT =
       RecordCodec.<KvOp.Put>of("put")
           .bytes(1, KvOp.Put::key)
@@ -56,8 +48,8 @@ public final class KvMessages {
 
   private static final RecordCodec<KvOp.Delete> DELETE =
       RecordCodec.<KvOp.Delete>of("delete")
-          .record(1, RANGE, KvOp.Delete::range)
-          .build(in -> new KvOp.Delete(in.record(1, RANGE)));
+          .record(1, KvItems.RANGE, KvOp.Delete::range)
+          .build(in -> new KvOp.Delete(in.record(1, KvItems.RANGE)));
 
   private static final RecordCodec<KvOp.Get> GET =
       RecordCodec.<KvOp.Get>of("get")
@@ -69,7 +61,7 @@ public final class KvMessages {
           .add(1, KvOp.Put.class, PUT)
           .add(2, KvOp.Delete.class, DELETE)
           .add(3, KvOp.Get.class, GET)
-          .plain(4, "scan", KvOp.Scan.class, RANGE)
+          .plain(4, "scan", KvOp.Scan.class, KvItems.RANGE)
           .build();
 
   private static final RecordCodec<KvOp> OP = typed("step", OPS);
@@ -114,7 +106,7 @@ public final class KvMessages {
           .plain(6, "expire", KvMutation.ExpireLease.class)
           .plain(7, "compact", KvMutation.Compact.class)
           .add(8, KvMutation.PutForTime.class, PUT_FOR_TIME)
-          .plain(VERSION_2_FROM, "delete a part", KvMutation.DeletePart.class, RANGE)
+          .plain(VERSION_2_FROM, "delete a part", KvMutation.DeletePart.class, KvItems.RANGE)
           .plain(10, "end a part of a lease", KvMutation.EndLeasePart.class)
           .typed();
 
@@ -147,9 +139,9 @@ public final class KvMessages {
   public static final MessageTable.Typed<KvQuery> QUERIES =
       new MessageTable.Builder<KvQuery>()
           .add(1, KvQuery.Get.class, GET_AT)
-          .plain(2, "scan at", KvQuery.Scan.class, RANGE)
+          .plain(2, "scan at", KvQuery.Scan.class, KvItems.RANGE)
           .plain(3, "leases", KvQuery.Leases.class)
-          .plain(4, "predecessor", KvQuery.Predecessor.class, RANGE)
+          .plain(4, "predecessor", KvQuery.Predecessor.class, KvItems.RANGE)
           .typed();
 
   /// Queries that only the leader can answer.
@@ -167,24 +159,6 @@ public final class KvMessages {
           KvFailure.FUTURE_REVISION,
           KvFailure.TOO_MANY_WAIT);
 
-  static final RecordCodec<KvItem> ITEM =
-      RecordCodec.<KvItem>of("item")
-          .bytes(1, KvItem::key)
-          .bytes(2, KvItem::value)
-          .number(3, KvItem::createRevision)
-          .number(4, KvItem::revision)
-          .number(5, KvItem::version)
-          .number(6, KvItem::lease)
-          .build(
-              in ->
-                  new KvItem(
-                      in.bytes(1),
-                      in.bytes(2),
-                      in.number(3),
-                      in.number(4),
-                      in.integer(5),
-                      in.number(6)));
-
   private static final RecordCodec<KvAnswer.Stored> STORED =
       RecordCodec.<KvAnswer.Stored>of("stored")
           .number(1, KvAnswer.Stored::revision)
@@ -200,9 +174,9 @@ public final class KvMessages {
   private static final RecordCodec<KvAnswer.Found> FOUND =
       RecordCodec.<KvAnswer.Found>of("found")
           .number(1, KvAnswer.Found::revision)
-          .list(2, ITEM, KvAnswer.Found::items)
+          .list(2, KvItems.ITEM, KvAnswer.Found::items)
           .flag(3, KvAnswer.Found::more)
-          .build(in -> new KvAnswer.Found(in.number(1), in.list(2, ITEM), in.flag(3)));
+          .build(in -> new KvAnswer.Found(in.number(1), in.list(2, KvItems.ITEM), in.flag(3)));
 
   private static final RecordCodec<KvAnswer.OfOp> STEP_ANSWER =
       typed(
@@ -255,10 +229,5 @@ public final class KvMessages {
                 throw new IllegalArgumentException(e.reason(), e);
               }
             });
-  }
-
-  private static byte[] endOf(KeyRange range) {
-    byte[] to = range.to();
-    return to == null ? new byte[0] : to;
   }
 }

@@ -55,17 +55,6 @@ final class KvState {
     void walk(KeyRange range, Order order, Predicate<Entry> visitor);
   }
 
-  /// Decodes the stored record of a user key. The record must not be a tombstone.
-  static KvItem item(Entry data) {
-    return new KvItem(
-        KvLayout.keyOfData(data.key()),
-        KvLayout.valueOfData(data),
-        data.createdPosition(),
-        data.position(),
-        data.version(),
-        KvLayout.leaseOfData(data));
-  }
-
   /// Returns the bytes that a key takes now, or 0 if it does not exist.
   static long heldBytes(byte[] key, StateReader state) {
     Entry data = state.entry(KvLayout.data(key));
@@ -74,7 +63,7 @@ final class KvState {
 
   static @Nullable KvItem item(StateReader state, byte[] key) {
     Entry found = state.entry(KvLayout.data(key));
-    return found == null ? null : item(found);
+    return found == null ? null : KvItems.of(found);
   }
 
   static KvAnswer.Found found(long revision, @Nullable KvItem item) {
@@ -104,7 +93,7 @@ final class KvState {
 
     /// Adds the entry if it fits in the page, and returns whether it was added.
     boolean add(Entry entry) {
-      KvItem item = item(entry);
+      KvItem item = KvItems.of(entry);
       bytes += bytes(item);
       full = items.size() == keysMax || (!items.isEmpty() && bytes > ANSWER_BYTES_MAX);
       return !full && items.add(item);

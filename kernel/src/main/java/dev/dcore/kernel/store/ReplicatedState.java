@@ -8,16 +8,15 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.persistence.state.Change;
-import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.mvcc.JournalRetention;
 import dev.dcore.kernel.store.mvcc.KeySpace;
 import dev.dcore.kernel.store.mvcc.KvRetention;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import dev.dcore.kernel.store.mvcc.VersionRetention;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -65,9 +64,6 @@ public final class ReplicatedState {
   /// because a command's result is erased once the client acknowledges it.
   public static final int BRIEF_FROM = KeySpace.SESSIONS_PREFIX;
 
-  private static final String VERSION = "version";
-  private static final String ERA = "era";
-  private static final String ERA_TIME = "era-time";
   private static final String LABEL_ID = "label-id";
 
   private final StateStore store;
@@ -224,7 +220,7 @@ public final class ReplicatedState {
 
   /// Returns whether this is a key-value store whose command version has never been raised.
   public boolean isNewStore() {
-    return version == 1 && hasKeyValues() && era(latest()) == 0;
+    return version == 1 && hasKeyValues() && SystemRecords.era(latest()) == 0;
   }
 
   /// Returns the operation with which a leader raises the command version.
@@ -333,7 +329,11 @@ public final class ReplicatedState {
   /// Advances to `position`, and stores a system record there. System records belong to the code
   /// that runs the replica, not to the state machine. Snapshots include them.
   public void putSystem(long position, String name, byte[] record) {
-    write(position, store.nowNanos(), 0, List.of(new Change.Overwrite(systemKey(name), record)));
+    write(
+        position,
+        store.nowNanos(),
+        0,
+        List.of(new Change.Overwrite(SystemRecords.key(name), record)));
   }
 
   /// Advances to `position`, and stores several system records there. The map's keys are their
@@ -350,36 +350,25 @@ public final class ReplicatedState {
   /// @param records system records to store, as in [#putSystem(long, SortedMap)]
   public void beginEra(long position, SortedMap<String, byte[]> records) {
     List<Change> changes = systemChanges(records);
-    changes.add(new Change.Overwrite(systemKey(ERA), Bytes.ofLong(position)));
-    changes.add(new Change.Overwrite(systemKey(ERA_TIME), Bytes.ofLong(store.nowNanos())));
+    changes.add(new Change.Overwrite(SystemRecords.key(SystemRecords.ERA), Bytes.ofLong(position)));
+    changes.add(
+        new Change.Overwrite(
+            SystemRecords.key(SystemRecords.ERA_TIME), Bytes.ofLong(store.nowNanos())));
     write(position, store.nowNanos(), position, changes);
-  }
-
-  static int version(StateView state) {
-    byte[] allowed = system(state, VERSION);
-    return allowed == null ? 1 : ByteBuffer.wrap(allowed).getInt();
   }
 
   /// Returns whether etcd's API reports a hash of the cluster's label as the cluster id, instead of
   /// a stored id. A store at [StoreVersion#ETCD] reports the hash, and a cluster's id must never
   /// change. So the result is true for any store that has been at that version. New stores skip it.
   static boolean hasLabelId(StateView state) {
-    return version(state) == StoreVersion.ETCD || system(state, LABEL_ID) != null;
-  }
-
-  static long era(StateView state) {
-    byte[] era = system(state, ERA);
-    return era == null ? 0 : Bytes.getLong(era, 0);
-  }
-
-  static long eraNanos(StateView state) {
-    byte[] time = system(state, ERA_TIME);
-    return time == null ? 0 : Bytes.getLong(time, 0);
+    return SystemRecords.version(state) == StoreVersion.ETCD
+        || SystemRecords.get(state, LABEL_ID) != null;
   }
 
   private static List<Change> systemChanges(SortedMap<String, byte[]> records) {
     List<Change> changes = new ArrayList<>();
-    records.forEach((name, record) -> changes.add(new Change.Overwrite(systemKey(name), record)));
+    records.forEach(
+        (name, record) -> changes.add(new Change.Overwrite(SystemRecords.key(name), record)));
     return changes;
   }
 
@@ -387,13 +376,7 @@ public final class ReplicatedState {
   ///
   /// @return null if there is none
   public byte @Nullable [] system(String name) {
-    return system(store.latest(), name);
-  }
-
-  /// Like [#system(String)], but reads from a snapshot.
-  public static byte @Nullable [] system(StateView state, String name) {
-    Entry found = state.get(systemKey(name));
-    return found == null ? null : found.value();
+    return SystemRecords.get(store.latest(), name);
   }
 
   /// Validates a client's operation before it is proposed.
@@ -592,7 +575,7 @@ public final class ReplicatedState {
     retention.load(store.latest());
     journal.load();
     quotas.load(reader());
-    version = version(latest());
+    version = SystemRecords.version(latest());
   }
 
   private Applied onExecute(
@@ -679,7 +662,7 @@ public final class ReplicatedState {
     }
     List<Change> changes = new ArrayList<>();
     if (hasKeyValues() && version == StoreVersion.ETCD && allowed > version) {
-      changes.add(new Change.Overwrite(systemKey(LABEL_ID), new byte[0]));
+      changes.add(new Change.Overwrite(SystemRecords.key(LABEL_ID), new byte[0]));
     }
     if (hasKeyValues() && version < StoreVersion.TEAMS && allowed >= StoreVersion.TEAMS) {
       StateWriter writer = new StateWriter(reader(), position, now, allowed);
@@ -694,7 +677,7 @@ public final class ReplicatedState {
     }
     version = Math.max(version, allowed);
     byte[] record = ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
-    changes.add(new Change.Overwrite(systemKey(VERSION), record));
+    changes.add(new Change.Overwrite(SystemRecords.key(SystemRecords.VERSION), record));
     write(position, now, 0, changes);
     return new Applied.Ticked(position);
   }
@@ -734,10 +717,5 @@ public final class ReplicatedState {
     StateBatch batch = new StateBatch(position, now, versionHorizon, batchChanges);
     byte[] hidden = summarized ? JournalRetention.hiddenPrefix() : new byte[0];
     StateStore.Applied _ = store.apply(batch, journal.rule(position, horizon), hidden, horizon);
-  }
-
-  /// Returns the key of a system record in the whole state.
-  public static byte[] systemKey(String name) {
-    return KeySpace.SYSTEM.in(name.getBytes(StandardCharsets.UTF_8));
   }
 }

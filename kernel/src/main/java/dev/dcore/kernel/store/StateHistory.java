@@ -11,6 +11,7 @@ import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.mvcc.JournalRetention;
 import dev.dcore.kernel.store.mvcc.KeySpace;
 import dev.dcore.kernel.store.mvcc.StateSize;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,25 +91,12 @@ public final class StateHistory implements StateReader {
 
   /// Returns the newest command version that the log allows for the main state machine.
   int storeVersion() {
-    return ReplicatedState.version(view);
+    return SystemRecords.version(view);
   }
 
-  long tokenOrigin() {
-    return TokenOrigin.of(view);
-  }
-
-  long firstTokenOrigin() {
-    return TokenOrigin.first(view);
-  }
-
-  long idOffset() {
-    return IdOffset.of(view);
-  }
-
-  /// Returns whether etcd's cluster id derives from the cluster's label; see
-  /// [ReplicatedState#hasLabelId].
-  boolean hasLabelId() {
-    return ReplicatedState.hasLabelId(view);
+  /// Returns the whole state, including the system records.
+  StateView view() {
+    return view;
   }
 
   /// Returns whether all voters support the feature; see [StateMachine#features].
@@ -128,12 +116,12 @@ public final class StateHistory implements StateReader {
 
   @Override
   public long era() {
-    return ReplicatedState.era(view);
+    return SystemRecords.era(view);
   }
 
   @Override
   public long eraNanos() {
-    return ReplicatedState.eraNanos(view);
+    return SystemRecords.eraNanos(view);
   }
 
   @Override

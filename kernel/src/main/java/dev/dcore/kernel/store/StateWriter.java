@@ -1,7 +1,6 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -63,16 +62,6 @@ public final class StateWriter implements StateReader {
   @Override
   public long position() {
     return position;
-  }
-
-  /// Returns an id for an object that this command creates. Ids increase with the log position. In
-  /// a replicated store, the id equals the position. A standalone store adds an offset, so that the
-  /// stores of two agents are very unlikely to use the same id at the same time.
-  ///
-  /// @hidden
-  @Internal
-  public long uniqueId() {
-    return position + base.idOffset();
   }
 
   /// Returns the logical time of this command.

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,31 +38,33 @@ public final class TokenOrigin {
 
   /// Returns the origin, or 0 if the store has none or was restored.
   public static long of(StateView state) {
-    return ReplicatedState.era(state) == 0 ? first(state) : 0;
+    return SystemRecords.era(state) == 0 ? first(state) : 0;
   }
 
   static long first(StateView state) {
-    byte[] record = ReplicatedState.system(state, RECORD);
+    byte[] record = SystemRecords.get(state, RECORD);
     return record == null ? 0 : Bytes.getLong(record, 0);
   }
 
   static Change set(long origin) {
-    return new Change.Overwrite(ReplicatedState.systemKey(RECORD), Bytes.ofLong(origin));
+    return new Change.Overwrite(SystemRecords.key(RECORD), Bytes.ofLong(origin));
   }
 
   /// Returns the fencing token for the jobs that a command delivers.
   public static long token(StateWriter state) {
     StateHistory store = state.before();
-    long origin = store.tokenOrigin();
-    return origin == 0 ? state.uniqueId() : origin + state.position() + store.idOffset() % SPREAD;
+    long origin = of(store.view());
+    return origin == 0
+        ? IdOffset.uniqueId(state)
+        : origin + state.position() + IdOffset.of(store.view()) % SPREAD;
   }
 
   /// Returns what a read of `key` finds.
   static @Nullable KvItem read(StateHistory store, byte[] key, @Nullable KvItem stored) {
     long origin =
         Arrays.equals(key, KEY)
-            ? store.tokenOrigin()
-            : Arrays.equals(key, FIRST) ? store.firstTokenOrigin() : 0;
+            ? of(store.view())
+            : Arrays.equals(key, FIRST) ? first(store.view()) : 0;
     return stored != null || origin == 0 ? stored : new KvItem(key, digits(origin), 1, 1, 1, 0);
   }
 
@@ -69,9 +72,7 @@ public final class TokenOrigin {
   static void publish(List<KvOp> applied, StateWriter state, KvState writes) {
     for (KvOp op : applied) {
       long origin =
-          op instanceof KvOp.Put put && HOSTS.contains(put.key())
-              ? state.before().tokenOrigin()
-              : 0;
+          op instanceof KvOp.Put put && HOSTS.contains(put.key()) ? of(state.before().view()) : 0;
       if (origin != 0 && KvState.item(state, KEY) == null) {
         var _ = writes.put(new KvOp.Put(KEY, digits(origin)));
       }

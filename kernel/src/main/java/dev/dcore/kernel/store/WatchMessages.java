@@ -11,8 +11,8 @@ import java.util.Optional;
 public final class WatchMessages {
   private static final RecordCodec<KvEvent> EVENT =
       RecordCodec.<KvEvent>of("event")
-          .record(1, KvMessages.ITEM, KvEvent::item)
-          .build(in -> new KvEvent(in.record(1, KvMessages.ITEM)));
+          .record(1, KvItems.ITEM, KvEvent::item)
+          .build(in -> new KvEvent(in.record(1, KvItems.ITEM)));
 
   private static final RecordCodec<WatchNotice.Events> EVENTS =
       RecordCodec.<WatchNotice.Events>of("events")
@@ -27,7 +27,7 @@ public final class WatchMessages {
           .typed();
 
   static final RecordCodec<KvWatch> WATCH =
-      RecordCodec.plain("watch", KvWatch.class, KvMessages.RANGE);
+      RecordCodec.plain("watch", KvWatch.class, KvItems.RANGE);
 
   /// The request that begins a watch.
   public static final MessageTable.Typed<KvWatch> WATCHES =
@@ -35,14 +35,14 @@ public final class WatchMessages {
 
   private static final RecordCodec<KvChange> CHANGE =
       RecordCodec.<KvChange>of("change")
-          .record(1, KvMessages.ITEM, KvChange::item)
-          .list(2, KvMessages.ITEM, each -> each.previous().map(List::of).orElse(List.of()))
+          .record(1, KvItems.ITEM, KvChange::item)
+          .list(2, KvItems.ITEM, each -> each.previous().map(List::of).orElse(List.of()))
           .build(
               in ->
                   new KvChange(
-                      in.record(1, KvMessages.ITEM),
+                      in.record(1, KvItems.ITEM),
                       in.has(2)
-                          ? Optional.of(in.list(2, KvMessages.ITEM).getFirst())
+                          ? Optional.of(in.list(2, KvItems.ITEM).getFirst())
                           : Optional.empty()));
 
   static final RecordCodec<KvUpdate.Changes> CHANGES =

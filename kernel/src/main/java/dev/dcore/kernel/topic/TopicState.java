@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.store.IdOffset;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
@@ -176,7 +177,7 @@ final class TopicState {
 
   private TopicRecord findOrCreate(String topic) {
     TopicRecord found = find(state, topic);
-    return found == null ? TopicRecord.createdAt(state.uniqueId()) : found;
+    return found == null ? TopicRecord.createdAt(IdOffset.uniqueId(state)) : found;
   }
 
   // ---------------------------------------------------------------------------------------- writes
@@ -343,7 +344,7 @@ final class TopicState {
     }
     long next = isSame ? Math.clamp(follow.next(), before.next(), topic.next()) : before.next();
     boolean releasesLease = follow.nanos() == 0;
-    long reader = isSame ? before.reader() : state.uniqueId();
+    long reader = isSame ? before.reader() : IdOffset.uniqueId(state);
     long until = releasesLease ? 0 : now + Math.min(follow.nanos(), Long.MAX_VALUE - now);
     if (state.version() >= 2 && follow.nanos() > leaseNanos) {
       var _ = state.overwrite(leaseKey(name, follow.subscriber()), Bytes.ofLong(follow.nanos()));

@@ -112,7 +112,7 @@ public final class QuotaHistory {
       long bytes = 128L + key.length();
       String name = "";
       if (key.startsWith("d")) {
-        KvItem item = KvState.item(each);
+        KvItem item = KvItems.of(each);
         bytes = (bytes - 1) * (item.lease() == 0 ? 1 : 2) + item.value().length;
         name =
             key.startsWith("ddcore/")

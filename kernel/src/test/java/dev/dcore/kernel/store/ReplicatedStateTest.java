@@ -12,6 +12,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -232,7 +233,7 @@ class ReplicatedStateTest {
     state.putSystem(1, "configuration", new byte[] {1});
     try (StateView snapshot = state.snapshot()) {
       state.putSystem(2, "configuration", new byte[] {2});
-      assertArrayEquals(new byte[] {1}, ReplicatedState.system(snapshot, "configuration"));
+      assertArrayEquals(new byte[] {1}, SystemRecords.get(snapshot, "configuration"));
       assertArrayEquals(new byte[] {2}, state.system("configuration"));
       assertNull(state.system("another"));
     }

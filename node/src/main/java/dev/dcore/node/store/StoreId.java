@@ -3,7 +3,7 @@ package dev.dcore.node.store;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.restore.Era;
-import dev.dcore.kernel.store.ReplicatedState;
+import dev.dcore.kernel.store.mvcc.SystemRecords;
 import dev.dcore.node.base.InheritedGrants;
 import java.io.IOException;
 
@@ -17,7 +17,7 @@ public final class StoreId {
       return Integer.toHexString((store.coordinator() + " " + store.cluster()).hashCode());
     }
     try (StateView backup = store.homeReplica().snapshot()) {
-      byte[] lineage = ReplicatedState.system(backup, Era.LINEAGE);
+      byte[] lineage = SystemRecords.get(backup, Era.LINEAGE);
       return lineage == null
           ? InheritedGrants.UNKNOWN_STORE
           : Long.toHexString(Bytes.getLong(lineage, 0));

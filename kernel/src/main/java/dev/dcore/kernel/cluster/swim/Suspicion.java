@@ -126,7 +126,7 @@ final class Suspicion {
   /// @param members the number of live members, including this node
   static long timeoutNanos(
       SuspicionConfig config, int members, long periodNanos, int confirmations) {
-    long min = minNanos(config, members, periodNanos);
+    long min = config.minNanos(members, periodNanos);
     // Only members other than the accuser and the suspect can confirm.
     int expected = Math.min(config.confirmations(), members - 2);
     if (expected <= 0 || confirmations >= expected) {
@@ -135,11 +135,5 @@ final class Suspicion {
     double max = min * config.maxFactor();
     double fraction = StrictMath.log(confirmations + 1.0) / StrictMath.log(expected + 1.0);
     return Math.max(min, (long) (max - (max - min) * fraction));
-  }
-
-  /// Returns the minimum timeout.
-  static long minNanos(SuspicionConfig config, int members, long periodNanos) {
-    double scale = Math.max(1.0, StrictMath.log10(Math.max(1, members)));
-    return (long) (Math.max(config.minPeriods(), config.multiplier() * scale) * periodNanos);
   }
 }

@@ -75,6 +75,12 @@ public record SuspicionConfig(
         roundNanos / factor);
   }
 
+  /// Returns the minimum timeout.
+  long minNanos(int members, long periodNanos) {
+    double scale = Math.max(1.0, StrictMath.log10(Math.max(1, members)));
+    return (long) (Math.max(minPeriods, multiplier * scale) * periodNanos);
+  }
+
   /// Returns the number of accusers that can affect the timeout.
   int accusersMax() {
     return confirmations + 1;

@@ -66,7 +66,7 @@ public record SwimConfig(
   ///
   /// @param members the number of live members
   public long suspicionMinNanos(int members) {
-    return Suspicion.minNanos(suspicion, members, probe.periodNanos());
+    return suspicion.minNanos(members, probe.periodNanos());
   }
 
   /// Returns the interval between attempts to contact a dead member or a missing seed.

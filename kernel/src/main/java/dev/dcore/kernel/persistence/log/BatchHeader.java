@@ -62,7 +62,7 @@ record BatchHeader(
     int previous,
     int run,
     boolean unmasked) {
-  static final int BYTES = 64;
+  static final int BYTES = LogSizes.BATCH_HEADER_BYTES;
 
   /// The alignment of batches and records.
   static final int ALIGNMENT = 8;
@@ -283,7 +283,7 @@ record BatchHeader(
       case 12 -> provesNonEmpty(header, header.getInt(36), recordsMax) ? -1 : 0;
       case 36 -> provesNonEmpty(header, header.getInt(12), bytesMax) ? bitsUpTo(recordsMax) : 0;
       case 52 -> bitsUpTo(expected.firstSequence());
-      case 60 -> bitsUpTo(StreamTable.STREAMS_MAX);
+      case 60 -> bitsUpTo(LogSizes.STREAMS_MAX);
       default -> 0;
     };
   }

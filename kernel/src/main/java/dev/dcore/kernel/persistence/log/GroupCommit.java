@@ -174,7 +174,7 @@ final class GroupCommit {
   }
 
   private boolean fitsRegularBuffer(int length) {
-    return BatchHeader.BYTES + RecordFormat.bytes(length) <= config.batchBytes();
+    return BatchHeader.BYTES + LogSizes.recordBytes(length) <= config.batchBytes();
   }
 
   void append(int stream, RecordKind kind, long index, byte[] bytes, int offset, int length) {
@@ -426,7 +426,7 @@ final class GroupCommit {
     }
 
     boolean fits(int length) {
-      return RecordFormat.bytes(length) <= bytes.remaining() - BatchHeader.BYTES;
+      return LogSizes.recordBytes(length) <= bytes.remaining() - BatchHeader.BYTES;
     }
 
     void put(int stream, RecordKind kind, long index, byte[] payload, int offset, int length) {

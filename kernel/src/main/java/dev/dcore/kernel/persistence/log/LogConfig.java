@@ -24,11 +24,13 @@ public record LogConfig(
     Invariant.require(batchBytes >= 512, "batchBytes must be at least 512");
     Invariant.require(recordBytesMax >= 0, "recordBytesMax must be at least 0");
     Invariant.require(
-        recordBytesMax <= (1 << 30) - BatchHeader.BYTES - RecordFormat.HEADER_BYTES,
+        recordBytesMax <= (1 << 30) - LogSizes.BATCH_HEADER_BYTES - LogSizes.RECORD_HEADER_BYTES,
         "recordBytesMax must be less than 1 GiB");
     Invariant.require(
         segmentBytes
-            >= SegmentHeader.BYTES + batchBytesMax(batchBytes, recordBytesMax) + BatchHeader.BYTES,
+            >= LogSizes.SEGMENT_HEADER_BYTES
+                + batchBytesMax(batchBytes, recordBytesMax)
+                + LogSizes.BATCH_HEADER_BYTES,
         "segmentBytes must have room for the largest batch and the segment's end marker");
   }
 
@@ -56,7 +58,7 @@ public record LogConfig(
 
   private static int batchBytesMax(int batchBytes, int recordBytesMax) {
     int largest = payloadBytesMax(recordBytesMax);
-    return Math.max(batchBytes, BatchHeader.BYTES + RecordFormat.bytes(largest));
+    return Math.max(batchBytes, LogSizes.BATCH_HEADER_BYTES + LogSizes.recordBytes(largest));
   }
 
   /// Returns the size of the largest possible payload. When the log discards its oldest records, it
@@ -66,6 +68,6 @@ public record LogConfig(
   }
 
   private static int payloadBytesMax(int recordBytesMax) {
-    return Math.max(recordBytesMax, StreamTable.BYTES_MAX);
+    return Math.max(recordBytesMax, LogSizes.STREAM_TABLE_BYTES_MAX);
   }
 }

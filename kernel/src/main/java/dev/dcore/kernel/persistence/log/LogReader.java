@@ -162,7 +162,7 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
       if (sequence >= next) {
         add(sequence, record, records);
       }
-      record += RecordFormat.bytes(RecordFormat.length(buffer, record));
+      record += LogSizes.recordBytes(RecordFormat.length(buffer, record));
     }
     int chain = header.records() > 0 ? header.checksum() : location.chain();
     location =

@@ -87,7 +87,7 @@ public final class LogSalvage {
             if (found != null) {
               listener.record(found);
             }
-            record += RecordFormat.bytes(RecordFormat.length(buffer, record));
+            record += LogSizes.recordBytes(RecordFormat.length(buffer, record));
           }
         }
 

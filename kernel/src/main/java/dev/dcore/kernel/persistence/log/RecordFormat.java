@@ -18,14 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// `firstSequence` plus the record's position in the batch. It has no checksum either, because
 /// recovery accepts or discards a whole batch ([BatchHeader]).
 final class RecordFormat {
-  static final int HEADER_BYTES = 16;
+  static final int HEADER_BYTES = LogSizes.RECORD_HEADER_BYTES;
 
   private RecordFormat() {}
-
-  /// Returns the size of a record with this payload length, including header and padding.
-  static int bytes(int length) {
-    return HEADER_BYTES + ((length + 7) & -8);
-  }
 
   static void write(
       ByteBuffer to,
@@ -39,7 +34,7 @@ final class RecordFormat {
         .putInt((stream << 16) | (kind.code() << 8))
         .putLong(index)
         .put(payload, offset, length);
-    for (int left = bytes(length) - HEADER_BYTES - length; left > 0; left--) {
+    for (int left = LogSizes.recordBytes(length) - HEADER_BYTES - length; left > 0; left--) {
       to.put((byte) 0);
     }
   }

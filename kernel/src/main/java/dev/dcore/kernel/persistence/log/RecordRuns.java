@@ -116,7 +116,7 @@ final class RecordRuns {
             RecordFormat.kind(from, position),
             RecordFormat.index(from, position),
             position);
-        recordWords = RecordFormat.bytes(RecordFormat.length(from, position)) / 8;
+        recordWords = LogSizes.recordBytes(RecordFormat.length(from, position)) / 8;
         previousWord = word;
         inDataRun = is(count - 1, RecordKind.DATA);
       }

@@ -61,8 +61,7 @@ record SegmentHeader(
     long capacity,
     long rewrites,
     boolean recycled) {
-  /// The header's size is one sector, which disks write atomically.
-  static final int BYTES = 512;
+  static final int BYTES = LogSizes.SEGMENT_HEADER_BYTES;
 
   private static final int MAGIC = 0x44435753;
 

@@ -14,14 +14,6 @@ import java.util.Arrays;
 /// such record lists all streams, so nothing is lost when a segment with an earlier truncation
 /// record is deleted.
 final class StreamTable {
-  /// Maximum number of streams, which bounds the size of a truncation record. A node needs only a
-  /// few.
-  static final int STREAMS_MAX = 256;
-
-  private static final int ENTRY_BYTES = 20;
-
-  static final int BYTES_MAX = 8 + STREAMS_MAX * ENTRY_BYTES;
-
   private int[] numbers = new int[4];
   private long[] firstIndexes = new long[4];
   private long[] lastIndexes = new long[4];
@@ -48,7 +40,7 @@ final class StreamTable {
 
   /// Returns whether another stream can be added.
   boolean hasRoom() {
-    return count < STREAMS_MAX;
+    return count < LogSizes.STREAMS_MAX;
   }
 
   /// Returns whether the stream is known and has no live record.
@@ -92,7 +84,7 @@ final class StreamTable {
 
   /// Returns the encoded size.
   int bytes() {
-    return 8 + count * ENTRY_BYTES;
+    return 8 + count * LogSizes.STREAM_ENTRY_BYTES;
   }
 
   byte[] encode(long start) {
@@ -108,8 +100,9 @@ final class StreamTable {
   /// @return the sequence number of the log's first retained record, or 0 if the payload is
   ///   malformed
   long decode(ByteBuffer bytes) {
-    int entries = (bytes.remaining() - 8) / ENTRY_BYTES;
-    if (bytes.remaining() != 8 + entries * ENTRY_BYTES || entries > STREAMS_MAX) {
+    int entries = (bytes.remaining() - 8) / LogSizes.STREAM_ENTRY_BYTES;
+    if (bytes.remaining() != 8 + entries * LogSizes.STREAM_ENTRY_BYTES
+        || entries > LogSizes.STREAMS_MAX) {
       return 0;
     }
     long start = bytes.getLong();
@@ -145,7 +138,7 @@ final class StreamTable {
   }
 
   private void add(int stream, long first, long last) {
-    Invariant.check(hasRoom(), "a log can have at most " + STREAMS_MAX + " streams");
+    Invariant.check(hasRoom(), "a log can have at most " + LogSizes.STREAMS_MAX + " streams");
     if (count == numbers.length) {
       numbers = Arrays.copyOf(numbers, 2 * count);
       firstIndexes = Arrays.copyOf(firstIndexes, 2 * count);

@@ -17,7 +17,7 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "writes-a-backup-without-its-lineage",
               REPLICA + "Lineage.java",
-              "store.annotate(ReplicatedState.systemKey(RECORD), Bytes.ofLong(lineage));",
+              "store.annotate(SystemRecords.key(RECORD), Bytes.ofLong(lineage));",
               "",
               2),
           new Mutant(
