@@ -17,9 +17,6 @@ module dev.dcore.cli {
   requires jdk.management;
   requires org.slf4j;
 
-  exports dev.dcore.cli;
-  exports dev.dcore.cli.command;
-
   opens dev.dcore.cli to
       info.picocli;
   opens dev.dcore.cli.agents to

@@ -21,17 +21,40 @@ module dev.dcore.io {
   requires org.bouncycastle.provider;
   requires org.slf4j;
 
-  exports dev.dcore.io.backup to
+  exports dev.dcore.io.coordinators;
+  exports dev.dcore.io.http;
+  exports dev.dcore.io.persistence;
+  exports dev.dcore.io.runtime;
+  exports dev.dcore.io.internal.backup to
+      dev.dcore.cli,
+      dev.dcore.node,
+      dev.dcore.sim;
+  exports dev.dcore.io.internal.coordinators to
+      dev.dcore.adapters,
       dev.dcore.cli,
       dev.dcore.node;
-  exports dev.dcore.io.coordinators;
-  exports dev.dcore.io.dns;
-  exports dev.dcore.io.http;
-  exports dev.dcore.io.http.server to
+  exports dev.dcore.io.internal.disk to
+      dev.dcore.adapters,
+      dev.dcore.cli,
+      dev.dcore.node,
+      dev.dcore.sim,
+      dev.dcore.vertx;
+  exports dev.dcore.io.internal.disk.inspection to
+      dev.dcore.cli;
+  exports dev.dcore.io.internal.dns to
+      dev.dcore.cli,
+      dev.dcore.node;
+  exports dev.dcore.io.internal.http to
       dev.dcore.etcd;
-  exports dev.dcore.io.identity;
-  exports dev.dcore.io.persistence;
-  exports dev.dcore.io.platform to
+  exports dev.dcore.io.internal.loop to
+      dev.dcore.cli,
+      dev.dcore.node,
+      dev.dcore.sim;
+  exports dev.dcore.io.internal.net to
+      dev.dcore.cli,
+      dev.dcore.etcd,
+      dev.dcore.sim.engine;
+  exports dev.dcore.io.internal.platform to
       dcore.spring.boot.starter,
       dev.dcore.adapters,
       dev.dcore.cli,
@@ -40,23 +63,23 @@ module dev.dcore.io {
       dev.dcore.sim,
       dev.dcore.sim.engine,
       dev.dcore.vertx;
-  exports dev.dcore.io.restore to
-      dev.dcore.cli,
-      dev.dcore.node,
-      dev.dcore.sim;
-  exports dev.dcore.io.retry to
+  exports dev.dcore.io.internal.retry to
       dev.dcore.adapters,
       dev.dcore.cli,
       dev.dcore.node,
       dev.dcore.sim.engine;
-  exports dev.dcore.io.runtime;
-  exports dev.dcore.io.transport to
+  exports dev.dcore.io.internal.security to
+      dev.dcore.adapters,
       dev.dcore.cli,
       dev.dcore.etcd,
       dev.dcore.node,
       dev.dcore.sim,
-      dev.dcore.sim.engine;
+      dev.dcore.vertx;
 
-  uses dev.dcore.io.coordinators.KvConnector;
+  // RecordCodec accesses the records in these packages by reflection.
+  opens dev.dcore.io.internal.security to
+      dev.dcore.kernel;
+
+  uses dev.dcore.io.internal.coordinators.KvConnector;
   uses dev.dcore.io.persistence.StateBackend;
 }

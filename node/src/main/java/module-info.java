@@ -22,84 +22,85 @@ module dev.dcore.node {
   exports dev.dcore.node.client;
   exports dev.dcore.node.junit;
   exports dev.dcore.node.monitoring;
-  exports dev.dcore.node.base to
+  exports dev.dcore.node.internal.assembly to
       dev.dcore.cli,
       dev.dcore.etcd,
       dev.dcore.sim;
-  exports dev.dcore.node.assembly to
-      dev.dcore.cli,
-      dev.dcore.etcd,
-      dev.dcore.sim;
-  exports dev.dcore.node.context to
-      dev.dcore.cli,
-      dev.dcore.etcd,
-      dev.dcore.sim;
-  exports dev.dcore.node.etcd to
-      dev.dcore.cli,
-      dev.dcore.etcd,
-      dev.dcore.sim;
-  exports dev.dcore.node.json to
-      dev.dcore.jackson;
-  exports dev.dcore.node.properties to
+  exports dev.dcore.node.internal.assembly.options to
       dcore.spring.boot.starter,
       dev.dcore.cli,
       dev.dcore.vertx;
-  exports dev.dcore.node.remote to
-      dev.dcore.cli;
-  exports dev.dcore.node.endpoints to
-      dev.dcore.cli;
-  exports dev.dcore.node.messaging to
-      dev.dcore.cli;
-  exports dev.dcore.node.configuration to
-      dev.dcore.cli;
-  exports dev.dcore.node.catalogue to
-      dev.dcore.cli;
-  exports dev.dcore.node.resources to
-      dev.dcore.cli;
-  exports dev.dcore.node.security to
+  exports dev.dcore.node.internal.audit to
       dev.dcore.cli,
       dev.dcore.etcd;
-  exports dev.dcore.node.audit to
+  exports dev.dcore.node.internal.base to
       dev.dcore.cli,
       dev.dcore.etcd;
-  exports dev.dcore.node.process to
+  exports dev.dcore.node.internal.base.json to
+      dev.dcore.jackson;
+  exports dev.dcore.node.internal.base.metrics to
+      dcore.spring.boot.starter,
+      dev.dcore.cli,
+      dev.dcore.etcd;
+  exports dev.dcore.node.internal.base.process to
       dev.dcore.cli;
-  exports dev.dcore.node.topics to
+  exports dev.dcore.node.internal.context to
+      dev.dcore.cli,
+      dev.dcore.etcd;
+  exports dev.dcore.node.internal.coordination.catalogue to
       dev.dcore.cli;
-  exports dev.dcore.node.crdt to
+  exports dev.dcore.node.internal.coordination.configuration to
       dev.dcore.cli;
-  exports dev.dcore.node.aggregates to
+  exports dev.dcore.node.internal.coordination.resources to
       dev.dcore.cli;
-  exports dev.dcore.node.queue to
+  exports dev.dcore.node.internal.crdt to
       dev.dcore.cli;
-  exports dev.dcore.node.members to
+  exports dev.dcore.node.internal.diagnostics to
       dev.dcore.cli;
-  exports dev.dcore.node.chaos to
+  exports dev.dcore.node.internal.endpoints to
       dev.dcore.cli;
-  exports dev.dcore.node.doctor to
+  exports dev.dcore.node.internal.etcd to
+      dev.dcore.etcd,
+      dev.dcore.sim;
+  exports dev.dcore.node.internal.membership to
       dev.dcore.cli;
-  exports dev.dcore.node.diagnostics to
+  exports dev.dcore.node.internal.membership.aggregates to
       dev.dcore.cli;
-  exports dev.dcore.node.reconciliation to
+  exports dev.dcore.node.internal.messaging to
       dev.dcore.cli;
-  exports dev.dcore.node.store to
+  exports dev.dcore.node.internal.messaging.queue to
       dev.dcore.cli;
-  exports dev.dcore.node.tracing to
+  exports dev.dcore.node.internal.messaging.topics to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.operations.chaos to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.operations.doctor to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.operations.tracing to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.remote to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.security to
+      dev.dcore.cli,
+      dev.dcore.etcd;
+  exports dev.dcore.node.internal.store to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.store.reconciliation to
       dev.dcore.cli;
 
   // RecordCodec accesses the records in these packages by reflection.
-  opens dev.dcore.node.configuration to
+  opens dev.dcore.node.internal.coordination.configuration to
       dev.dcore.kernel;
-  opens dev.dcore.node.gossip to
+  opens dev.dcore.node.internal.store.gossip to
       dev.dcore.kernel;
-  opens dev.dcore.node.messaging to
+  opens dev.dcore.node.internal.messaging to
       dev.dcore.kernel;
-  opens dev.dcore.node.resources to
+  opens dev.dcore.node.internal.coordination.resources to
       dev.dcore.kernel;
 
-  uses dev.dcore.io.coordinators.KvConnector;
-  uses dev.dcore.node.base.Implementation;
+  uses dev.dcore.io.internal.coordinators.KvConnector;
+  uses dev.dcore.node.internal.base.Implementation;
 
-  provides dev.dcore.node.base.Implementation with
-      dev.dcore.node.assembly.Assembly;
+  provides dev.dcore.node.internal.base.Implementation with
+      dev.dcore.node.internal.assembly.Assembly;
 }

@@ -1,4 +1,4 @@
-import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.node.*;
 import dev.dcore.node.client.DcoreClient;
 import java.nio.file.Path;

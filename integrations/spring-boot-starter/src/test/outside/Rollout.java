@@ -1,4 +1,4 @@
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;

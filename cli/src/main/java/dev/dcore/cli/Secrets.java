@@ -2,9 +2,9 @@ package dev.dcore.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.node.security.CertificateHosts;
-import dev.dcore.node.security.IssuedNames;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.node.internal.security.CertificateHosts;
+import dev.dcore.node.internal.security.IssuedNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.dcore.cli;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

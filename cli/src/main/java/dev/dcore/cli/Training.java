@@ -3,7 +3,7 @@ package dev.dcore.cli;
 import dev.dcore.cli.cluster.JvmFlags;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.process.Jvms;
+import dev.dcore.node.internal.base.process.Jvms;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.dcore.cli;
 
 import dev.dcore.cli.command.Spelling;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.node.Node;
-import dev.dcore.node.process.Processes;
+import dev.dcore.node.internal.base.process.Processes;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.QuotaMachine;
+import dev.dcore.kernel.internal.store.QuotaMachine;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.monitoring.Alert;
+import dev.dcore.node.internal.base.metrics.Alert;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

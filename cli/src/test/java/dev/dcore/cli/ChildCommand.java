@@ -2,7 +2,7 @@ package dev.dcore.cli;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 
-import dev.dcore.node.process.Processes;
+import dev.dcore.node.internal.base.process.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

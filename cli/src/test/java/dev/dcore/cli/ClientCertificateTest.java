@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.Client;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.io.internal.security.Client;
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.protocols.secrets.Secrets;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.JsonObject;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,16 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.protocols.crdt.Kind;
 import dev.dcore.node.Crdts;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.crdt.CrdtApi;
-import dev.dcore.node.crdt.CrdtApi.Level;
-import dev.dcore.node.crdt.CrdtApi.Target;
-import dev.dcore.node.endpoints.Caller;
+import dev.dcore.node.internal.crdt.CrdtApi;
+import dev.dcore.node.internal.crdt.CrdtApi.Level;
+import dev.dcore.node.internal.crdt.CrdtApi.Target;
+import dev.dcore.node.internal.endpoints.Caller;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.InSimulator;
 import java.nio.file.Path;
@@ -184,7 +184,7 @@ class CrdtCommandsTest {
 
   @Test
   void aMemberWithAFullDiskNamesTheObjectsWhoseListenersGetNoChanges() throws Exception {
-    Logger logger = (Logger) LoggerFactory.getLogger("dev.dcore.node.crdt.LocalCrdts");
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.dcore.node.internal.crdt.LocalCrdts");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);

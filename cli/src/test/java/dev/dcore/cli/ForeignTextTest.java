@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.cli.members.ChangeText;
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.base.ProofApi;
-import dev.dcore.node.base.Tokens;
-import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.members.MembersApi;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.node.internal.base.ProofApi;
+import dev.dcore.node.internal.base.Tokens;
+import dev.dcore.node.internal.endpoints.Endpoint;
+import dev.dcore.node.internal.membership.MembersApi;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

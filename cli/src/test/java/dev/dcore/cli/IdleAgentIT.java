@@ -35,7 +35,8 @@ class IdleAgentIT {
           "dev.dcore.cli.store.KvCommand$",
           "dev.dcore.etcd.Methods",
           "dev.dcore.etcd.Port",
-          "dev.dcore.kernel.etcd.",
+          "dev.dcore.kernel.internal.store.etcd.",
+          "dev.dcore.kernel.internal.recipes.resources.",
           "dev.dcore.kernel.resources.",
           "dev.dcore.sim.",
           "io.etcd.",
@@ -50,7 +51,7 @@ class IdleAgentIT {
           "org.rocksdb.");
 
   /// Metrics are initialized last, so this class marks the end of startup.
-  private static final String LAST = "dev.dcore.node.metrics.NodeMeters ";
+  private static final String LAST = "dev.dcore.node.internal.operations.metrics.NodeMeters ";
 
   /// The transport loads this class when the first bytes arrive from a member.
   private static final String BUFFERS = "io.netty.buffer.PoolChunk ";

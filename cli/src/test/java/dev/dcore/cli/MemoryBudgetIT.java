@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.cluster.FreePorts;
-import dev.dcore.kernel.memory.MemoryBudget;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.dcore.cli;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.io.backup.BackupContents;
+import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import java.nio.file.Path;

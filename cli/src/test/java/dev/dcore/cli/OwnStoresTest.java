@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.internal.recipes.catalogue.CatalogueKeys;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.KeyValues;

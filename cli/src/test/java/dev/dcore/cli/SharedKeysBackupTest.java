@@ -4,7 +4,7 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.node.Node;
 import dev.dcore.sim.program.InSimulator;
 import java.nio.file.Files;

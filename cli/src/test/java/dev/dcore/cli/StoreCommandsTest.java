@@ -9,7 +9,7 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.store.BackupPlace;
 import dev.dcore.cli.store.KvCommand;
-import dev.dcore.io.backup.BackupContents;
+import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.JsonObject;

@@ -1,11 +1,11 @@
 package dev.dcore.etcd;
 
-import dev.dcore.kernel.access.Action;
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.internal.store.access.Action;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

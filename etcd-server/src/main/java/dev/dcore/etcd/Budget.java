@@ -1,7 +1,7 @@
 package dev.dcore.etcd;
 
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.kernel.etcd.EtcdLimits;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.kernel.internal.store.etcd.EtcdLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;

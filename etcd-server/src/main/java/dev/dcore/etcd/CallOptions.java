@@ -1,7 +1,7 @@
 package dev.dcore.etcd;
 
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
 import java.util.concurrent.TimeUnit;
 
 /// The options that a client sets for a call in its HTTP headers.

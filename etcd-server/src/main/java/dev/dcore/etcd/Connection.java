@@ -1,11 +1,11 @@
 package dev.dcore.etcd;
 
-import dev.dcore.io.http.server.ClientConnection;
-import dev.dcore.io.identity.Tls;
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.io.transport.LoopThread;
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.node.security.CredentialExpiries;
+import dev.dcore.io.internal.http.ClientConnection;
+import dev.dcore.io.internal.net.LoopThread;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.io.internal.security.Tls;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.node.internal.security.CredentialExpiries;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

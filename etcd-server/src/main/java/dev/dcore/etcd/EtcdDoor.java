@@ -1,18 +1,18 @@
 package dev.dcore.etcd;
 
 import dev.dcore.etcd.EtcdOptions.Security;
-import dev.dcore.io.identity.Tls;
+import dev.dcore.io.internal.security.Tls;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.node.Node;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.audit.AuditFeature;
-import dev.dcore.node.audit.AuditLog;
-import dev.dcore.node.etcd.EtcdAccounts;
-import dev.dcore.node.etcd.EtcdMembers;
-import dev.dcore.node.etcd.EtcdService;
-import dev.dcore.node.security.Passes;
-import dev.dcore.node.security.SecurityFeature;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.audit.AuditFeature;
+import dev.dcore.node.internal.audit.AuditLog;
+import dev.dcore.node.internal.etcd.EtcdAccounts;
+import dev.dcore.node.internal.etcd.EtcdMembers;
+import dev.dcore.node.internal.etcd.EtcdService;
+import dev.dcore.node.internal.security.Passes;
+import dev.dcore.node.internal.security.SecurityFeature;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;

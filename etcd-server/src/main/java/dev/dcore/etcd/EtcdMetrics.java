@@ -1,8 +1,8 @@
 package dev.dcore.etcd;
 
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.node.etcd.EtcdMembers.Figures;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.node.internal.etcd.EtcdMembers.Figures;
+import dev.dcore.node.internal.etcd.EtcdService;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;

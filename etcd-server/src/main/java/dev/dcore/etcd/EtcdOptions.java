@@ -1,7 +1,7 @@
 package dev.dcore.etcd;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.etcd.EtcdLimits;
+import dev.dcore.kernel.internal.store.etcd.EtcdLimits;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;

@@ -3,9 +3,9 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.etcd.wire.Wire.HealthResponse;
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.util.concurrent.CompletableFuture;
 
 /// Serves one `Watch` stream of gRPC's health service. It sends the client each change in this

@@ -1,13 +1,13 @@
 package dev.dcore.etcd;
 
-import dev.dcore.kernel.access.AccessMachine.Stored;
-import dev.dcore.kernel.access.Accounts;
-import dev.dcore.kernel.access.Action;
-import dev.dcore.kernel.access.Rights;
-import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.access.AccessMachine.Stored;
+import dev.dcore.kernel.internal.store.access.Accounts;
+import dev.dcore.kernel.internal.store.access.Action;
+import dev.dcore.kernel.internal.store.access.Rights;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.node.admin.Role;
-import dev.dcore.node.context.Pass;
+import dev.dcore.node.internal.base.Role;
+import dev.dcore.node.internal.context.Pass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

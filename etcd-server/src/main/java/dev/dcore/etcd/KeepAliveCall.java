@@ -2,8 +2,8 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.etcd.EtcdResponse;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

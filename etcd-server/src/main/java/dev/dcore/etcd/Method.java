@@ -2,7 +2,7 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
 import java.util.function.Function;
 
 /// An RPC method of etcd's API.

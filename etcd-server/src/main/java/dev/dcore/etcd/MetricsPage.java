@@ -3,7 +3,7 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.node.monitoring.AgentMetrics;
+import dev.dcore.node.internal.base.metrics.AgentMetrics;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
 

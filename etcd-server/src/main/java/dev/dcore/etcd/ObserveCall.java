@@ -2,8 +2,8 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.node.etcd.ElectionObserver;
-import dev.dcore.node.etcd.EtcdElections;
+import dev.dcore.node.internal.etcd.ElectionObserver;
+import dev.dcore.node.internal.etcd.EtcdElections;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.dcore.etcd;
 
-import dev.dcore.io.identity.PasswordKey;
-import dev.dcore.kernel.access.Accounts;
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.io.internal.security.PasswordKey;
+import dev.dcore.kernel.internal.store.access.Accounts;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;

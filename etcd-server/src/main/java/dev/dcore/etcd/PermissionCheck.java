@@ -1,14 +1,14 @@
 package dev.dcore.etcd;
 
-import static dev.dcore.kernel.access.Action.READ;
-import static dev.dcore.kernel.access.Action.WRITE;
+import static dev.dcore.kernel.internal.store.access.Action.READ;
+import static dev.dcore.kernel.internal.store.access.Action.WRITE;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.access.Action;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.internal.store.access.Action;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.dcore.etcd;
 
-import dev.dcore.io.http.server.ConnectionTable;
-import dev.dcore.io.identity.Tls;
-import dev.dcore.io.platform.NettyListener;
-import dev.dcore.io.transport.LoopThread;
-import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.io.internal.http.ConnectionTable;
+import dev.dcore.io.internal.net.LoopThread;
+import dev.dcore.io.internal.platform.NettyListener;
+import dev.dcore.io.internal.security.Tls;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOption;

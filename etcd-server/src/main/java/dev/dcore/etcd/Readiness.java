@@ -2,7 +2,7 @@ package dev.dcore.etcd;
 
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.node.Node;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

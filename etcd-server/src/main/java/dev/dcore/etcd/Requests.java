@@ -2,12 +2,12 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdRequest;
-import dev.dcore.kernel.etcd.WatchRequest;
-import dev.dcore.node.etcd.EtcdElections;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
+import dev.dcore.kernel.internal.store.etcd.WatchRequest;
+import dev.dcore.node.internal.etcd.EtcdElections;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,14 +3,14 @@ package dev.dcore.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.etcd.EtcdResponse;
-import dev.dcore.kernel.etcd.KeyValue;
-import dev.dcore.kernel.etcd.WatchEvent;
-import dev.dcore.kernel.etcd.WatchResponse;
-import dev.dcore.node.base.LastResult;
-import dev.dcore.node.etcd.EtcdElections;
-import dev.dcore.node.etcd.EtcdMembers;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
+import dev.dcore.kernel.internal.store.etcd.KeyValue;
+import dev.dcore.kernel.internal.store.etcd.WatchEvent;
+import dev.dcore.kernel.internal.store.etcd.WatchResponse;
+import dev.dcore.node.internal.base.LastResult;
+import dev.dcore.node.internal.etcd.EtcdElections;
+import dev.dcore.node.internal.etcd.EtcdMembers;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.util.List;
 
 /// Converts the results of the [EtcdService] to etcd's protobuf responses, without copying keys and

@@ -1,11 +1,11 @@
 package dev.dcore.etcd;
 
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdError.Code;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdLimits;
-import dev.dcore.node.audit.AuditLog;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdError.Code;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdLimits;
+import dev.dcore.node.internal.audit.AuditLog;
+import dev.dcore.node.internal.etcd.EtcdService;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.dcore.etcd;
 
-import dev.dcore.io.identity.Tls;
+import dev.dcore.io.internal.security.Tls;
 import io.netty.handler.ssl.SslHandler;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;

@@ -1,6 +1,6 @@
 package dev.dcore.etcd;
 
-import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

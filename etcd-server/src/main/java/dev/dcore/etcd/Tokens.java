@@ -2,8 +2,8 @@ package dev.dcore.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dcore.io.identity.PasswordKey;
-import dev.dcore.kernel.access.Accounts;
+import dev.dcore.io.internal.security.PasswordKey;
+import dev.dcore.kernel.internal.store.access.Accounts;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

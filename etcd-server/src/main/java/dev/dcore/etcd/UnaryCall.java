@@ -2,9 +2,9 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.node.LocalCluster;
+import dev.dcore.node.internal.base.metrics.Sample;
 import dev.dcore.node.junit.DcoreCluster;
-import dev.dcore.node.monitoring.Sample;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.etcd.junit.EtcdCluster;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

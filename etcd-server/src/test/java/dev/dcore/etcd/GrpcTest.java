@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.dcore.etcd.GrpcClient.Open;
 import dev.dcore.etcd.junit.EtcdCluster;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.internal.store.etcd.EtcdRules;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

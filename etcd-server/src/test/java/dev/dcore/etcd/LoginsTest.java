@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.PasswordKey;
-import dev.dcore.kernel.access.AccountChange;
-import dev.dcore.kernel.access.Accounts;
+import dev.dcore.io.internal.security.PasswordKey;
+import dev.dcore.kernel.internal.store.access.AccountChange;
+import dev.dcore.kernel.internal.store.access.Accounts;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 

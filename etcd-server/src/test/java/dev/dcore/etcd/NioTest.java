@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.etcd.GrpcClient.Open;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.internal.net.LoopThread;
 import dev.dcore.node.LocalCluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

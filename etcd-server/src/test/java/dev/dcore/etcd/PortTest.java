@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.etcd.GrpcClient.Open;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;

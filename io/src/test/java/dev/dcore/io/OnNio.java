@@ -1,6 +1,6 @@
 package dev.dcore.io;
 
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.internal.net.LoopThread;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;

@@ -5,7 +5,7 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.base.Fakes;
+import dev.dcore.node.internal.base.Fakes;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

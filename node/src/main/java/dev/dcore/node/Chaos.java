@@ -4,7 +4,7 @@ import dev.dcore.io.runtime.Faults;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.chaos.Fault;
-import dev.dcore.node.base.Fakes;
+import dev.dcore.node.internal.base.Fakes;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.dcore.node;
 
-import dev.dcore.node.base.Gzip;
+import dev.dcore.node.internal.base.Gzip;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@ package dev.dcore.node;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.configuration.Change;
-import dev.dcore.node.base.Fakes;
-import dev.dcore.node.base.Implementation;
+import dev.dcore.kernel.store.SettingChange;
+import dev.dcore.node.internal.base.Fakes;
+import dev.dcore.node.internal.base.Implementation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -52,7 +52,7 @@ public class Configuration implements AutoCloseable {
   /// @param change the change that set the value, or the rejected change that proposed it
   /// @param value the value, or an empty array if the change deleted the key. The array is never
   ///   modified
-  public record Version(String key, Change change, byte[] value) {}
+  public record Version(String key, SettingChange change, byte[] value) {}
 
   // -------------------------------------------------------------------------------- typed settings
 
@@ -101,14 +101,14 @@ public class Configuration implements AutoCloseable {
   /// @param value up to 512 KiB
   /// @return the change, which has taken effect and is visible in this program's settings
   /// @throws ChangeRefused if a member rejects the value, or a concurrent change wins
-  public Change set(String key, byte[] value) throws KvStoreFailed, InterruptedException {
+  public SettingChange set(String key, byte[] value) throws KvStoreFailed, InterruptedException {
     return delegate().set(key, value);
   }
 
   /// Like [#set(String, byte\[\])], with an explicit author.
   ///
   /// @param author the author to record in the history
-  public Change set(String key, byte[] value, String author)
+  public SettingChange set(String key, byte[] value, String author)
       throws KvStoreFailed, InterruptedException {
     return delegate().set(key, value, author);
   }
@@ -119,7 +119,7 @@ public class Configuration implements AutoCloseable {
   /// @param author the author to record in the history
   /// @return the change, or empty if the key had no value
   /// @throws ChangeRefused if a concurrent change wins
-  public Optional<Change> delete(String key, String author)
+  public Optional<SettingChange> delete(String key, String author)
       throws KvStoreFailed, InterruptedException {
     return delegate().delete(key, author);
   }
@@ -137,7 +137,7 @@ public class Configuration implements AutoCloseable {
   /// @param changeNumber the number of the change that set the value, or 0 for the previous value
   /// @param author the author to record in the history
   /// @throws ChangeRefused if a member rejects the value, or a concurrent change wins
-  public Change rollback(String key, long changeNumber, String author)
+  public SettingChange rollback(String key, long changeNumber, String author)
       throws KvStoreFailed, InterruptedException {
     return delegate().rollback(key, changeNumber, author);
   }

@@ -1,17 +1,17 @@
 package dev.dcore.node;
 
-import dev.dcore.io.coordinators.KvConnector;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.io.coordinators.MemoryStore;
 import dev.dcore.io.coordinators.Registry;
-import dev.dcore.io.platform.PerProgram;
+import dev.dcore.io.internal.coordinators.KvConnector;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.coordinators.MemoryStore;
+import dev.dcore.io.internal.platform.PerProgram;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.base.Implementation;
+import dev.dcore.node.internal.base.Implementation;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;

@@ -3,7 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.crdt.Crdt;
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.node.base.Fakes;
+import dev.dcore.node.internal.base.Fakes;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.delivery.DeadLetter;
+import dev.dcore.kernel.service.DeadLetter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

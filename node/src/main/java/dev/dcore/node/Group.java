@@ -1,19 +1,19 @@
 package dev.dcore.node;
 
-import dev.dcore.io.runtime.ClosedReplica;
+import dev.dcore.io.internal.loop.ClosedReplica;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.storage.checkpoint.CheckpointEffect;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.UserMachine;
 import dev.dcore.kernel.store.HistoryUsage;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
-import dev.dcore.kernel.store.UserMachine;
-import dev.dcore.node.base.Fakes;
-import dev.dcore.node.base.Implementation;
+import dev.dcore.node.internal.base.Fakes;
+import dev.dcore.node.internal.base.Implementation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

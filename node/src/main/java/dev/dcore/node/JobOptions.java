@@ -1,7 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.node.base.Texts;
+import dev.dcore.node.internal.base.Texts;
 import java.time.Duration;
 
 /// Options for adding a job to a [JobQueue].

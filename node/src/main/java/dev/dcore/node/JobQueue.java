@@ -1,8 +1,8 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.node.base.CallFuture;
+import dev.dcore.kernel.store.QueueAnswer;
+import dev.dcore.node.internal.base.CallFuture;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;

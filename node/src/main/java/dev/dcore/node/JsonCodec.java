@@ -1,10 +1,10 @@
 package dev.dcore.node;
 
-import dev.dcore.node.json.CheckedFormat;
-import dev.dcore.node.json.Declared;
-import dev.dcore.node.json.ExactTypes;
-import dev.dcore.node.json.JsonRecords;
-import dev.dcore.node.json.KnownFields;
+import dev.dcore.node.internal.base.json.CheckedFormat;
+import dev.dcore.node.internal.base.json.Declared;
+import dev.dcore.node.internal.base.json.ExactTypes;
+import dev.dcore.node.internal.base.json.JsonRecords;
+import dev.dcore.node.internal.base.json.KnownFields;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.node.base.Fakes;
-import dev.dcore.node.base.Implementation;
+import dev.dcore.node.internal.base.Fakes;
+import dev.dcore.node.internal.base.Implementation;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.node.base.Field;
+import dev.dcore.node.internal.base.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.node.base.Names;
+import dev.dcore.node.internal.base.Names;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

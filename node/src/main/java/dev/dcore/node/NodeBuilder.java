@@ -3,11 +3,11 @@ package dev.dcore.node;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
+import dev.dcore.kernel.internal.base.TypedText;
+import dev.dcore.kernel.internal.protocols.secrets.Protection;
 import dev.dcore.kernel.monitoring.Tracer;
-import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.transport.Address;
@@ -192,7 +192,7 @@ public abstract class NodeBuilder {
   /// sees.
   public abstract NodeBuilder sharedKeys(boolean value);
 
-  /// Sends trace events to this tracer instead of SLF4J (see [TraceLog]). The tracer is called on
+  /// Sends trace events to this tracer instead of SLF4J (see `TraceLog`). The tracer is called on
   /// the node's event loop.
   public abstract NodeBuilder tracer(Tracer value);
 
@@ -263,7 +263,7 @@ public abstract class NodeBuilder {
   ///
   /// @throws NodeFailed if the node cannot start, for example because a port is in use or the data
   ///   directory is unusable. For a port or directory in use, one of its causes is a
-  ///   [java.net.BindException] or a [dev.dcore.io.persistence.DirectoryInUse]
+  ///   [java.net.BindException] or a [dev.dcore.io.internal.disk.DirectoryInUse]
   /// @throws IllegalArgumentException if a setting is invalid
   /// @throws InterruptedException if the caller is interrupted; no node is left running
   public abstract Node start() throws NodeFailed, InterruptedException;

@@ -1,8 +1,8 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.node.process.GuardedProcess;
-import dev.dcore.node.process.OperatingSystem;
+import dev.dcore.node.internal.base.process.GuardedProcess;
+import dev.dcore.node.internal.base.process.OperatingSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -2,7 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.node.base.TraceContext;
+import dev.dcore.node.internal.base.TraceContext;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

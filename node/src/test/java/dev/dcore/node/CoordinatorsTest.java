@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.NotGranted;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.kernel.internal.base.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

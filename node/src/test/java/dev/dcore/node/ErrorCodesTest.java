@@ -1,6 +1,6 @@
 package dev.dcore.node;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,9 +11,9 @@ import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;

@@ -3,8 +3,8 @@ package dev.dcore.node;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.kernel.store.QueueAnswer;
+import dev.dcore.node.internal.assembly.MemberNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

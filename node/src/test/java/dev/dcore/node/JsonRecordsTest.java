@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.base.Field;
-import dev.dcore.node.base.Texts;
-import dev.dcore.node.json.ExactTypes;
+import dev.dcore.node.internal.base.Field;
+import dev.dcore.node.internal.base.Texts;
+import dev.dcore.node.internal.base.json.ExactTypes;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

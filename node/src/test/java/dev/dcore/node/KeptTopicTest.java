@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.assembly.Parts;
-import dev.dcore.node.topics.TopicPort;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.assembly.Parts;
+import dev.dcore.node.internal.messaging.topics.TopicPort;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

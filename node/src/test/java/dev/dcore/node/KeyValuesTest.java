@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.io.internal.coordinators.MemoryStore;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Lock;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.SelfSigned;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.SelfSigned;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.kernel.internal.protocols.secrets.Protection;
 import dev.dcore.kernel.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;

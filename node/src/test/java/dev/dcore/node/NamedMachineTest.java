@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.backup.BackupContents;
+import dev.dcore.io.internal.backup.BackupContents;
+import dev.dcore.kernel.internal.store.WakingCompanion;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -18,7 +19,6 @@ import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
-import dev.dcore.kernel.store.WakingCompanion;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

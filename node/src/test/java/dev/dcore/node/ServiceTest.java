@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import java.nio.charset.StandardCharsets;

@@ -6,11 +6,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.backup.BackupContents;
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.kernel.consensus.RaftTrace;
+import dev.dcore.io.internal.backup.BackupContents;
+import dev.dcore.io.internal.disk.PrivateFiles;
+import dev.dcore.io.internal.security.Authority;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.testing.WindowsLike;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.dcore.adapters.etcd;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.retry.Backoff;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;

@@ -1,10 +1,10 @@
 package dev.dcore.adapters.etcd;
 
-import dev.dcore.io.coordinators.KvConnector;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.identity.ClientCertificate;
+import dev.dcore.io.internal.coordinators.KvConnector;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.security.ClientCertificate;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;

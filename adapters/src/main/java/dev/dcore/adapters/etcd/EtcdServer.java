@@ -1,7 +1,7 @@
 package dev.dcore.adapters.etcd;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.annotations.Internal;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package dev.dcore.adapters.etcd;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.kernel.coordinators.WatchResume;
-import dev.dcore.kernel.coordinators.WatchResume.Effect;
-import dev.dcore.kernel.coordinators.WatchResume.Input;
+import dev.dcore.kernel.internal.recipes.locks.WatchResume;
+import dev.dcore.kernel.internal.recipes.locks.WatchResume.Effect;
+import dev.dcore.kernel.internal.recipes.locks.WatchResume.Input;
 import dev.dcore.kernel.store.WatchNotice;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;

@@ -1,7 +1,7 @@
 package dev.dcore.adapters.etcd;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.errors.ErrorCode;
 import io.grpc.Status;
 

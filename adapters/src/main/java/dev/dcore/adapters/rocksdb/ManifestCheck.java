@@ -1,7 +1,7 @@
 package dev.dcore.adapters.rocksdb;
 
-import dev.dcore.io.persistence.FileDisk;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.FileDisk;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.dcore.adapters.rocksdb;
 
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.io.persistence.StateBackend;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.persistence.state.OrderedBytes;

@@ -1,8 +1,8 @@
 package dev.dcore.adapters.rocksdb;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.memory.MemoryBudget;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;

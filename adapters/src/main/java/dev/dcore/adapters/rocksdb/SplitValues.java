@@ -1,6 +1,6 @@
 package dev.dcore.adapters.rocksdb;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.persistence.state.StateFailed;
 import java.util.Arrays;
 import java.util.HexFormat;

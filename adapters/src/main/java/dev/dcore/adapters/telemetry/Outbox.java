@@ -3,8 +3,8 @@ package dev.dcore.adapters.telemetry;
 import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.internal.retry.Backoff;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 import java.io.ByteArrayOutputStream;

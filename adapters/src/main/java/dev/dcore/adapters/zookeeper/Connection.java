@@ -1,7 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,8 @@
 package dev.dcore.adapters.zookeeper;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.identity.ClientCertificate;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.security.ClientCertificate;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

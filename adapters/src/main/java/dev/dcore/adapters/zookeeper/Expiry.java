@@ -1,8 +1,8 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.internal.retry.Backoff;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import dev.dcore.kernel.store.Lease;
 import java.time.Duration;
 import java.util.ArrayList;

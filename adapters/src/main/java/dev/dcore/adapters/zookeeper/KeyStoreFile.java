@@ -1,6 +1,6 @@
 package dev.dcore.adapters.zookeeper;
 
-import dev.dcore.io.identity.ClientCertificate;
+import dev.dcore.io.internal.security.ClientCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

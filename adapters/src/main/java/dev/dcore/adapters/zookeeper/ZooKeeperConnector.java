@@ -1,9 +1,9 @@
 package dev.dcore.adapters.zookeeper;
 
-import dev.dcore.io.coordinators.KvConnector;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.internal.coordinators.KvConnector;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.annotations.Internal;
 
 /// Connects to a ZooKeeper ensemble. `ServiceLoader` finds this class when the configuration

@@ -1,12 +1,12 @@
 package dev.dcore.adapters.zookeeper;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.platform.Platform;
-import dev.dcore.kernel.coordinators.Guarantees;
-import dev.dcore.kernel.coordinators.MemoryKeys;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.internal.recipes.locks.MemoryKeys;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;

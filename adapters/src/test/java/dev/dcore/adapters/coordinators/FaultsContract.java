@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.history.KeyValueModel.Input;

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.store.Fence;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Deleted;
 import dev.dcore.kernel.store.KvAnswer.Failed;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Failed;
 import dev.dcore.kernel.store.KvAnswer.Granted;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.WatchNotice;

@@ -4,9 +4,9 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE;
 
 import dev.dcore.adapters.coordinators.Links;
 import dev.dcore.adapters.coordinators.ServerProcess;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.dcore.adapters.etcd;
 
 import dev.dcore.adapters.coordinators.FaultsContract;
 import dev.dcore.adapters.coordinators.ServerProcess;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.io.InputStream;

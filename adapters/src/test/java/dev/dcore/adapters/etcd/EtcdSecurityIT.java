@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;

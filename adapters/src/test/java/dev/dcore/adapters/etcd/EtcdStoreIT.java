@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.adapters.coordinators.LinearizableStoreContract;
 import dev.dcore.adapters.coordinators.RegistryContract;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Found;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.backup.BackupFormat;
-import dev.dcore.io.persistence.KeptState;
+import dev.dcore.io.internal.backup.BackupFormat;
+import dev.dcore.io.internal.loop.KeptState;
 import dev.dcore.io.persistence.StateBackend;
 import dev.dcore.kernel.contracts.OrderedBytesContract;
 import dev.dcore.kernel.persistence.state.ByteWrites;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.persistence.StateBackend;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.contracts.StateStoreContract;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.KeyRange;

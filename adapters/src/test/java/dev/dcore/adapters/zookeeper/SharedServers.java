@@ -2,8 +2,8 @@ package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.adapters.coordinators.LinearizableStoreContract;
 import dev.dcore.adapters.coordinators.Links;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.internal.coordinators.KvServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

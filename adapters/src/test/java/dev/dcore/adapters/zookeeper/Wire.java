@@ -2,8 +2,8 @@ package dev.dcore.adapters.zookeeper;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.internal.coordinators.KvServers;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,8 +1,8 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.adapters.coordinators.FaultsContract;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Path;
 import java.util.List;

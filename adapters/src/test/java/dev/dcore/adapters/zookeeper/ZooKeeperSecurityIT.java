@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.adapters.coordinators.Recovery;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.ClientCertificate;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.io.internal.security.ClientCertificate;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;

@@ -2,9 +2,9 @@ package dev.dcore.bench.coordination;
 
 import dev.dcore.bench.kv.KvKind;
 import dev.dcore.bench.kv.KvSystem;
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.internal.coordinators.KvServers;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;

@@ -1,7 +1,7 @@
 package dev.dcore.bench.coordination;
 
 import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;

@@ -6,7 +6,7 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.io.internal.coordinators.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.dcore.bench.crdt;
 
-import dev.dcore.io.runtime.Traffic;
+import dev.dcore.io.internal.loop.Traffic;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.leaderless.Questions;
-import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Status;
 import dev.dcore.node.CrdtCounter;
 import dev.dcore.node.CrdtMap;
 import dev.dcore.node.Node;

@@ -2,11 +2,11 @@ package dev.dcore.bench.kv;
 
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.chaos.ChaosApi;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.KvApi;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.endpoints.Endpoint;
+import dev.dcore.node.internal.operations.chaos.ChaosApi;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.KvApi;
 import dev.dcore.sim.costs.Link;
 import dev.dcore.sim.costs.Regions;
 import dev.dcore.testbed.cluster.Agent;

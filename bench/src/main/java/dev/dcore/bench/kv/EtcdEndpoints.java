@@ -1,6 +1,6 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;

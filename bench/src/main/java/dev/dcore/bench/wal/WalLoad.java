@@ -3,7 +3,7 @@ package dev.dcore.bench.wal;
 import dev.dcore.bench.figures.Latencies;
 import dev.dcore.io.persistence.Appended;
 import dev.dcore.io.persistence.WriteAheadLog;
-import dev.dcore.kernel.persistence.log.LogCounts;
+import dev.dcore.kernel.internal.storage.log.LogCounts;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletionException;

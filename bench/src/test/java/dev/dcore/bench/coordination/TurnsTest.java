@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.bench.kv.KvMeasured;
-import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.io.internal.coordinators.MemoryStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.dcore.checks.agents;
 
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.runtime.Observer;

@@ -1,7 +1,7 @@
 package dev.dcore.checks.agents;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.CrdtSet;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;

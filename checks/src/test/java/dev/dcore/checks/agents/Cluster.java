@@ -1,8 +1,8 @@
 package dev.dcore.checks.agents;
 
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.Client;
-import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.io.internal.security.Client;
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import java.io.IOException;

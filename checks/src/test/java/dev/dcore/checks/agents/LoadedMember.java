@@ -1,7 +1,7 @@
 package dev.dcore.checks.agents;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;

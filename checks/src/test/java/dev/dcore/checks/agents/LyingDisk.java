@@ -1,6 +1,6 @@
 package dev.dcore.checks.agents;
 
-import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.internal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;

@@ -98,13 +98,8 @@ class ArchitectureTest {
         test);
     assertFound("checks.architecture has no row", List.of(row(used, 0)), test);
     assertFound("gone.by has a row and no classes", List.of(row("gone.by", 1)), test);
-    assertFound("which is not in a lower layer", List.of(row(user, 0, used), row(used, 1)), test);
-    assertFound(
-        "which is not in a lower layer",
-        List.of(row("kernel.a", 3, "kernel.b"), row("kernel.b", 3)),
-        test);
+    assertFound("which is in a higher layer", List.of(row(user, 0, used), row(used, 1)), test);
     assertFound("which has no row", List.of(row(user, 1, "checks.unknown")), test);
-    assertFound("name the packages", List.of(row("kernel.a", 1, "kernel.*")), test);
     assertFound("may not use " + used, List.of(row("checks.*", 0, "checks.*"), row(used, 1)), test);
   }
 

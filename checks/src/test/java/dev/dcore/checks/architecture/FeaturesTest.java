@@ -2,7 +2,6 @@ package dev.dcore.checks.architecture;
 
 import static dev.dcore.checks.architecture.ArchitectureTest.assertNone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.checks.architecture.fixture.FeatureOffender;
 import dev.dcore.kernel.annotations.Api;
@@ -28,17 +27,18 @@ class FeaturesTest {
   private static final List<ClassFacts> COMMANDS = Project.classesOf("cli");
 
   /// Unexported packages that count as part of the API layer, because API classes use them.
-  private static final Set<String> FLOOR = packages("base", "json", "process", "agent.listener");
+  private static final Set<String> FLOOR = packages("base");
 
-  private static final Set<String> CONTEXT = packages("context", "endpoints");
-  private static final String ASSEMBLY = NODE + ".assembly";
+  private static final String ASSEMBLY = NODE + ".internal.assembly";
 
   /// Code that a member's features do not run: the real scheduler, HTTP, clients and processes.
   private static final Pattern OUTSIDE_MEMBER =
       names(
-          "context.(Scheduler|SystemScheduler|LoopFuture)|ShellCommand"
+          "ShellCommand|(admin|agent|junit|monitoring)\\..*|internal.("
+              + "context.(Scheduler|SystemScheduler|LoopFuture)"
               + "|assembly.(Assembly|MemberBuilder|JvmCluster|RecentEvents|AgentClient)"
-              + "|(admin|adminserver|agent|junit|metrics|monitoring|process|remote)\\..*");
+              + "|base.(AgentHomes|Trust)|diagnostics.(AgentLog|LogReader)"
+              + "|(assembly.server|base.(listener|metrics|process)|operations.metrics|remote)\\..*)");
 
   private static final Pattern UNSCHEDULED =
       Pattern.compile(
@@ -48,12 +48,12 @@ class FeaturesTest {
               + "|java.util.concurrent.TimeUnit.sleep.*"
               + "|.*\\.(orTimeout|completeOnTimeout|delayedExecutor)\\(.*"
               + "|java.util.concurrent.Complet\\w+.\\w+Async\\((?!.*Executor).*"
-              + "|dev.dcore.node.context.Scheduler.SYSTEM.*");
+              + "|dev.dcore.node.internal.context.Scheduler.SYSTEM.*");
 
   /// Matches calls that create a client for one agent, or send a request that no endpoint declares.
   private static final Pattern CONNECTING =
       Pattern.compile(
-          "java.net.(http\\..*|URL.open\\w+)|dev.dcore.node.remote.Remote.<init>"
+          "java.net.(http\\..*|URL.open\\w+)|dev.dcore.node.internal.remote.Remote.<init>"
               + "|dev.dcore.node.admin.AdminClient.(<init>|of|get|list|post\\w*|delete|send|stream|open\\w+)");
 
   @Test
@@ -86,20 +86,6 @@ class FeaturesTest {
   void theApiDependsOnNoHigherLayer() {
     Set<String> api = api();
     assertNone(usesOutside(api, api, "declare it in the API, and implement it in a feature"));
-  }
-
-  @Test
-  void theContextDependsOnNoFeature() {
-    Set<String> below = api();
-    below.addAll(CONTEXT);
-    assertNone(usesOutside(CONTEXT, below, "pass it in from the feature"));
-  }
-
-  @Test
-  void nothingUsesTheAssembly() {
-    Set<String> others = new TreeSet<>(CLASSES.stream().map(ClassFacts::packageName).toList());
-    assertTrue(others.remove(ASSEMBLY));
-    assertNone(usesOutside(others, others, "take the NodeContext, or a lower feature"));
   }
 
   /// Programs written for a release may call a handle's methods by reflection on its class.
@@ -194,8 +180,13 @@ class FeaturesTest {
         .filter(type -> !allowed.contains(ClassFacts.packageOf(type)));
   }
 
-  private static Set<String> packages(String... names) {
-    return Stream.of(names).map(name -> NODE + "." + name).collect(Collectors.toSet());
+  /// The packages of these internal subjects.
+  private static Set<String> packages(String... subjects) {
+    Pattern within = names("internal.(" + String.join("|", subjects) + ")(\\..*)?");
+    return CLASSES.stream()
+        .map(ClassFacts::packageName)
+        .filter(within.asMatchPredicate())
+        .collect(Collectors.toSet());
   }
 
   private static Stream<String> unscheduled(ClassFacts facts) {

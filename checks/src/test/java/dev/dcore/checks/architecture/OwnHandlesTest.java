@@ -2,7 +2,7 @@ package dev.dcore.checks.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.node.base.Fakes;
+import dev.dcore.node.internal.base.Fakes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;

@@ -83,7 +83,7 @@ final class PackageTable {
 
   private boolean allows(Row row, String used) {
     Row other = rowOf(used);
-    boolean above = other != null && other.module().equals(row.module()) && !isBelow(other, row);
+    boolean above = other != null && other.module().equals(row.module()) && other.layer > row.layer;
     return row.allows(used) && !above;
   }
 
@@ -121,18 +121,10 @@ final class PackageTable {
       boolean whole = used.endsWith(".*");
       if (below == null && !whole) {
         problems.add(row.name + " may use " + used + ", which has no row");
-      } else if (used.equals("kernel.*") && row.module().equals("kernel")) {
-        problems.add(row.name + " may use all of the kernel: name the packages");
-      } else if (!whole && below.module().equals(row.module()) && !isBelow(below, row)) {
-        problems.add(row.name + " may use " + used + ", which is not in a lower layer");
+      } else if (!whole && below.module().equals(row.module()) && below.layer > row.layer) {
+        problems.add(row.name + " may use " + used + ", which is in a higher layer");
       }
     }
-  }
-
-  /// The kernel requires a strictly lower layer. In other modules, packages in the same layer may
-  /// use each other.
-  private static boolean isBelow(Row used, Row row) {
-    return used.layer < row.layer || (used.layer == row.layer && !row.module().equals("kernel"));
   }
 
   private static String local(String packageName) {

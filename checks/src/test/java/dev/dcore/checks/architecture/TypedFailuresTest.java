@@ -66,7 +66,7 @@ class TypedFailuresTest {
           "adapters.etcd.Outcome",
           "adapters.zookeeper.ZooKeeperServer", // ZooKeeper's status
           "cli.queue.JobInput", // Jackson's errors
-          "node.configuration.SettingValues",
+          "node.internal.coordination.configuration.SettingValues",
           "postgres.server.Postmaster", // PostgreSQL's log
           "sim.campaign.jupiter.SuiteExecution", // Testcontainers' errors
           "sim.campaign.jupiter.TestNode", // JUnit's unique ids
@@ -74,8 +74,8 @@ class TypedFailuresTest {
           "sim.loading.BenignRaces", // the names of generated fields
           "sim.machines.Incarnation", // a simulated process's output
           "sim.threads.agent.Agent", // the JVM's diagnostic command
-          "io.transport.Encryption", // the names of TLS alerts
-          "io.platform.OpenFiles"); // /proc/self/limits
+          "io.internal.net.Encryption", // the names of TLS alerts
+          "io.internal.platform.OpenFiles"); // /proc/self/limits
 
   @Test
   void noCodeBranchesOnWording() throws IOException {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.checks.builds.Projects;
 import dev.dcore.checks.client.EveryHandle.Mail;
-import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;

@@ -1,6 +1,6 @@
 package dev.dcore.checks.cluster;
 
-import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.cluster.Place;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.testing.Needs;

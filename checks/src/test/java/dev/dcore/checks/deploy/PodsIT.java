@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.checks.cluster.Namespaces;
 import dev.dcore.cli.Dcore;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;

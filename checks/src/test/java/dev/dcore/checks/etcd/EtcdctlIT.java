@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.cli.Dcore;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.process.Processes;
+import dev.dcore.node.internal.base.process.Processes;
 import dev.dcore.testbed.cluster.ThisHost;
 import java.nio.file.Files;
 import java.nio.file.Path;

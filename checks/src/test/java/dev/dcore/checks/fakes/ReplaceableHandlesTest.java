@@ -7,7 +7,7 @@ import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.LockLost;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.resources.Strategy;
 import dev.dcore.kernel.transport.Address;

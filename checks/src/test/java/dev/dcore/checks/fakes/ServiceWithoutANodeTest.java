@@ -18,7 +18,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.NotGranted;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Configuration;

@@ -1,6 +1,6 @@
 package dev.dcore.checks.guides;
 
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.Subscription;

@@ -1,10 +1,10 @@
 package dev.dcore.checks.guides;
 
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.assembly.MemberNode;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;

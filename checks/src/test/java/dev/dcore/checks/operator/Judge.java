@@ -1,10 +1,10 @@
 package dev.dcore.checks.operator;
 
 import dev.dcore.checks.operator.Complaint.Kind;
-import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.raft.Configuration;
 import dev.dcore.node.Node;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import dev.dcore.sim.program.Simulated;
 import java.time.Duration;
 import java.util.List;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 class VoteMutantsIT {
-  private static final String VOTERS = "voters/NamedVoters.java";
+  private static final String VOTERS = "internal/replica/voters/NamedVoters.java";
   private static final int SEEDS_MAX = 50;
 
   @TempDir Path directory;
@@ -55,7 +55,7 @@ class VoteMutantsIT {
   void theOldIdKeepsItsVote() throws Exception {
     assertCaught(
         4,
-        "node/GroupPart.java",
+        "internal/node/GroupPart.java",
         "ChangeVoters(List.of(add), List.of(remove))",
         "ChangeVoters(List.of(add), List.of())");
   }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.Dcore;
-import dev.dcore.io.identity.Authority;
+import dev.dcore.io.internal.security.Authority;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;

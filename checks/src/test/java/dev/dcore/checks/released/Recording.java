@@ -7,7 +7,7 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.etcd.EtcdDoor;
-import dev.dcore.io.identity.Authority;
+import dev.dcore.io.internal.security.Authority;
 import dev.dcore.kernel.contracts.StoredFiles;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Coordinators;

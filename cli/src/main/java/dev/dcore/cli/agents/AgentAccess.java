@@ -1,13 +1,13 @@
 package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.Trust;
+import dev.dcore.node.internal.base.Trust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

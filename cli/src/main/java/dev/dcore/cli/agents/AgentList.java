@@ -1,10 +1,10 @@
 package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.remote.AgentChoice;
+import dev.dcore.node.internal.remote.AgentChoice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

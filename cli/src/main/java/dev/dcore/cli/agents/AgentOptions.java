@@ -1,7 +1,7 @@
 package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

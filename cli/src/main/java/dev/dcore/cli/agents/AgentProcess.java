@@ -1,8 +1,8 @@
 package dev.dcore.cli.agents;
 
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.process.Processes;
+import dev.dcore.node.internal.base.process.Processes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -2,12 +2,12 @@ package dev.dcore.cli.agents;
 
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.Trust;
+import dev.dcore.node.internal.base.Trust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

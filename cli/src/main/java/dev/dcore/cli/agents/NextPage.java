@@ -1,7 +1,7 @@
 package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.process.OperatingSystem;
+import dev.dcore.node.internal.base.process.OperatingSystem;
 import java.util.regex.Pattern;
 
 /// Builds the hint that tells the user how to fetch the next page of a listing.

@@ -1,9 +1,9 @@
 package dev.dcore.cli.applications;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.kernel.applications.ApplicationSpec;
-import dev.dcore.kernel.applications.Supervisor;
+import dev.dcore.kernel.internal.recipes.Supervisor;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.node.Application;

@@ -2,7 +2,7 @@ package dev.dcore.cli.applications;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.internal.membership.MemberName;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.applications;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

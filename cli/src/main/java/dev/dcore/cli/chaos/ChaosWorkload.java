@@ -2,9 +2,9 @@ package dev.dcore.cli.chaos;
 
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.base.Choices;
+import dev.dcore.io.internal.retry.Backoff;
+import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.random.Choices;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.client.DcoreClient;

@@ -1,6 +1,6 @@
 package dev.dcore.cli.chaos;
 
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -5,7 +5,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.node.Chaos;
-import dev.dcore.node.chaos.ChaosApi.Injected;
+import dev.dcore.node.internal.operations.chaos.ChaosApi.Injected;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;

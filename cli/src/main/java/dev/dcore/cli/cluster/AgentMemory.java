@@ -1,9 +1,9 @@
 package dev.dcore.cli.cluster;
 
-import dev.dcore.io.persistence.KeptState;
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.StoredSize;
-import dev.dcore.kernel.memory.MemoryBudget;
+import dev.dcore.io.internal.loop.KeptState;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.io.internal.platform.StoredSize;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.process.OperatingSystem;
+import dev.dcore.node.internal.base.process.OperatingSystem;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -1,11 +1,11 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
-import dev.dcore.io.runtime.SeedSources;
+import dev.dcore.io.internal.loop.SeedSources;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.security.ThisMachine;
+import dev.dcore.node.internal.security.ThisMachine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,6 +1,6 @@
 package dev.dcore.cli.cluster;
 
-import dev.dcore.node.process.OperatingSystem;
+import dev.dcore.node.internal.base.process.OperatingSystem;
 import java.io.File;
 import java.util.Arrays;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.doctor.ClusterChecks;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.members.MembersApi;
-import dev.dcore.node.members.MembersApi.MemberInfo;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.operations.doctor.ClusterChecks;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.coordinators.KvServers;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.io.internal.coordinators.KvServers;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

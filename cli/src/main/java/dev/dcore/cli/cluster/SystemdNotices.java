@@ -1,11 +1,11 @@
 package dev.dcore.cli.cluster;
 
-import dev.dcore.io.transport.NotifySocket;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.io.internal.net.NotifySocket;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.voters.VotersReport;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.kernel.internal.replica.voters.VotersReport;
 import dev.dcore.node.Node;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

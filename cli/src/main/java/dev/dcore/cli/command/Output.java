@@ -1,11 +1,11 @@
 package dev.dcore.cli.command;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.base.Words;
-import dev.dcore.node.endpoints.Json;
+import dev.dcore.node.internal.base.Words;
+import dev.dcore.node.internal.endpoints.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.dcore.cli.command;
 
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

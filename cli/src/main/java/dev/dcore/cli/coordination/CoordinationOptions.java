@@ -5,11 +5,11 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.coordinators.Holding;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.Fence;
-import dev.dcore.node.base.InheritedGrants;
-import dev.dcore.node.members.MembersApi;
-import dev.dcore.node.remote.RemoteApi;
-import dev.dcore.node.security.ThisMachine;
+import dev.dcore.kernel.internal.store.Fence;
+import dev.dcore.node.internal.base.InheritedGrants;
+import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.remote.RemoteApi;
+import dev.dcore.node.internal.security.ThisMachine;
 import java.io.IOException;
 
 /// Connects a command to the cluster's coordination store. The command's options select the

@@ -7,7 +7,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.internal.remote.RemoteApi;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

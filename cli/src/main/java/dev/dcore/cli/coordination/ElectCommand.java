@@ -2,7 +2,7 @@ package dev.dcore.cli.coordination;
 
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 

@@ -7,7 +7,7 @@ import dev.dcore.io.coordinators.Contender;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.KvItem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.dcore.cli.crdt;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.node.crdt.CrdtApi.Level;
-import dev.dcore.node.crdt.CrdtSession;
-import dev.dcore.node.remote.StoreAgents;
+import dev.dcore.node.internal.crdt.CrdtApi.Level;
+import dev.dcore.node.internal.crdt.CrdtSession;
+import dev.dcore.node.internal.remote.StoreAgents;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

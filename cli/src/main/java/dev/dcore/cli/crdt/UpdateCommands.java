@@ -2,11 +2,11 @@ package dev.dcore.cli.crdt;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.messages.MessageText;
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.leaderless.Kind;
-import dev.dcore.kernel.leaderless.Limits;
-import dev.dcore.node.crdt.CrdtApi;
-import dev.dcore.node.crdt.CrdtApi.Target;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.protocols.crdt.Kind;
+import dev.dcore.kernel.internal.protocols.crdt.Limits;
+import dev.dcore.node.internal.crdt.CrdtApi;
+import dev.dcore.node.internal.crdt.CrdtApi.Target;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

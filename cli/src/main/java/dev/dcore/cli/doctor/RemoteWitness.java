@@ -1,11 +1,11 @@
 package dev.dcore.cli.doctor;
 
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.diagnostics.DiagnosticsApi;
-import dev.dcore.node.doctor.Witness;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.endpoints.None;
+import dev.dcore.node.internal.diagnostics.DiagnosticsApi;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.endpoints.Endpoint;
+import dev.dcore.node.internal.endpoints.None;
+import dev.dcore.node.internal.operations.doctor.Witness;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

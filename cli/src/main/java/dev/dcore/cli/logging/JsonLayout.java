@@ -6,9 +6,9 @@ import ch.qos.logback.core.LayoutBase;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
-import dev.dcore.node.TraceLog;
-import dev.dcore.node.admin.AgentLog;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.internal.diagnostics.AgentLog;
+import dev.dcore.node.internal.diagnostics.TraceLog;
 import org.slf4j.event.KeyValuePair;
 
 /// Formats each log event as one line of JSON, which [AgentLog] can read back:

@@ -1,6 +1,6 @@
 package dev.dcore.cli.logging;
 
-import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -3,7 +3,7 @@ package dev.dcore.cli.logging;
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;

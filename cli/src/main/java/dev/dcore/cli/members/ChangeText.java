@@ -1,11 +1,11 @@
 package dev.dcore.cli.members;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.cluster.NaturalOrder;
-import dev.dcore.node.members.MembersApi.Change;
-import dev.dcore.node.members.MembersApi.Changed;
-import dev.dcore.node.members.MembersApi.EventInfo;
-import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
+import dev.dcore.node.internal.membership.MembersApi.Change;
+import dev.dcore.node.internal.membership.MembersApi.Changed;
+import dev.dcore.node.internal.membership.MembersApi.EventInfo;
+import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
-import dev.dcore.io.retry.Backoff;
+import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.node.admin.AdminClient;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package dev.dcore.cli.members;
 
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.cluster.NaturalOrder;
-import dev.dcore.node.members.NetworkApi;
-import dev.dcore.node.members.NetworkApi.PathInfo;
-import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
-import dev.dcore.node.members.NetworkApi.Silent;
-import dev.dcore.node.members.Reachability;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
+import dev.dcore.node.internal.membership.NetworkApi;
+import dev.dcore.node.internal.membership.NetworkApi.PathInfo;
+import dev.dcore.node.internal.membership.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.internal.membership.NetworkApi.Silent;
+import dev.dcore.node.internal.membership.Reachability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

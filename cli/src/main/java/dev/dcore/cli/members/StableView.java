@@ -1,15 +1,15 @@
 package dev.dcore.cli.members;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.kernel.cluster.NaturalOrder;
+import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.members.MembersApi;
-import dev.dcore.node.members.MembersApi.MemberInfo;
-import dev.dcore.node.members.MembersApi.ViewInfo;
-import dev.dcore.node.members.MembersApi.ViewMember;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.membership.MembersApi.ViewInfo;
+import dev.dcore.node.internal.membership.MembersApi.ViewMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.messages;
 
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;

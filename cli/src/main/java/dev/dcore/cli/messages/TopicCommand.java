@@ -7,7 +7,7 @@ import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.MemorySize;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.node.topics.TopicApi;
+import dev.dcore.node.internal.messaging.topics.TopicApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

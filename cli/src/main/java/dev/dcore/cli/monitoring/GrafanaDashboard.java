@@ -2,7 +2,7 @@ package dev.dcore.cli.monitoring;
 
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.monitoring.Metric;
+import dev.dcore.node.internal.base.metrics.Metric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

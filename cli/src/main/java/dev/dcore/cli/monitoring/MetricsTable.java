@@ -1,8 +1,8 @@
 package dev.dcore.cli.monitoring;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.base.Words;
-import dev.dcore.node.monitoring.Sample;
+import dev.dcore.node.internal.base.Words;
+import dev.dcore.node.internal.base.metrics.Sample;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

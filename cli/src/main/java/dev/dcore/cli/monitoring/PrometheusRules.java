@@ -1,7 +1,7 @@
 package dev.dcore.cli.monitoring;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.monitoring.Alert;
+import dev.dcore.node.internal.base.metrics.Alert;
 
 /// Generates Prometheus alerting rules from [Alert].
 final class PrometheusRules {

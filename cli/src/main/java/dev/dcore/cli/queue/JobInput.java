@@ -3,7 +3,7 @@ package dev.dcore.cli.queue;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

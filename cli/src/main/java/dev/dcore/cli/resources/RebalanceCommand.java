@@ -3,7 +3,7 @@ package dev.dcore.cli.resources;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.resources.ResourcesApi;
+import dev.dcore.node.internal.coordination.resources.ResourcesApi;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -4,7 +4,7 @@ import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
-import dev.dcore.node.security.SecurityApi;
+import dev.dcore.node.internal.security.SecurityApi;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,6 +1,6 @@
 package dev.dcore.cli.store;
 
-import dev.dcore.io.backup.BackupFormat;
+import dev.dcore.io.internal.backup.BackupFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.store;
 
-import dev.dcore.io.persistence.FileDisk;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.FileDisk;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

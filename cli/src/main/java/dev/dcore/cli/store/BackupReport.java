@@ -1,9 +1,9 @@
 package dev.dcore.cli.store;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.io.backup.BackupContents;
-import dev.dcore.io.backup.BackupExtras;
-import dev.dcore.kernel.leaderless.BackupCensus;
+import dev.dcore.io.internal.backup.BackupContents;
+import dev.dcore.io.internal.backup.BackupExtras;
+import dev.dcore.kernel.internal.protocols.crdt.BackupCensus;
 import dev.dcore.node.admin.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.dcore.cli.store;
 
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.endpoints.None;
-import dev.dcore.node.store.StoreApi;
+import dev.dcore.node.internal.endpoints.None;
+import dev.dcore.node.internal.store.StoreApi;
 import picocli.CommandLine.Command;
 
 /// `dcore checkpoint`.

@@ -5,7 +5,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.node.store.KvApi;
+import dev.dcore.node.internal.store.KvApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

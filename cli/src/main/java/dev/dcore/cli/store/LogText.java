@@ -1,9 +1,9 @@
 package dev.dcore.cli.store;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.persistence.log.Inspection;
-import dev.dcore.kernel.persistence.log.Inspection.SegmentFacts;
-import dev.dcore.kernel.persistence.log.LogEffect;
+import dev.dcore.kernel.internal.storage.log.Inspection;
+import dev.dcore.kernel.internal.storage.log.Inspection.SegmentFacts;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.log.LogIdentity;
 import dev.dcore.kernel.persistence.log.Recovered.Truncated;
 import dev.dcore.node.admin.JsonObject;

@@ -1,6 +1,6 @@
 package dev.dcore.cli.store;
 
-import static dev.dcore.node.store.GroupApi.WhatIf.NOTHING_LOST;
+import static dev.dcore.node.internal.store.GroupApi.WhatIf.NOTHING_LOST;
 
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.Agents;
@@ -10,10 +10,10 @@ import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Word;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.GroupApi.QuorumStatus;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.endpoints.Endpoint;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.GroupApi.QuorumStatus;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

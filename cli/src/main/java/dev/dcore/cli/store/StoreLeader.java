@@ -1,13 +1,13 @@
 package dev.dcore.cli.store;
 
-import dev.dcore.io.retry.Backoff;
+import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.node.Group;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.endpoints.None;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.GroupApi.Led;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.endpoints.Endpoint;
+import dev.dcore.node.internal.endpoints.None;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.GroupApi.Led;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.dcore.cli.store;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.endpoints.Json;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.GroupApi.Follower;
-import dev.dcore.node.store.GroupApi.GroupStatus;
-import dev.dcore.node.store.Votes;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.endpoints.Json;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.GroupApi.Follower;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.store.Votes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.dcore.cli.agents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.process.OperatingSystem;
+import dev.dcore.node.internal.base.process.OperatingSystem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

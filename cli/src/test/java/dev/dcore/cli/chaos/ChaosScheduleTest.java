@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.chaos.Fault;
-import dev.dcore.kernel.chaos.Majority;
+import dev.dcore.kernel.internal.recipes.Majority;
 import dev.dcore.sim.chaos.FaultKind;
 import java.time.Duration;
 import java.util.EnumSet;

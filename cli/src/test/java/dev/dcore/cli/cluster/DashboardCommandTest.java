@@ -3,7 +3,7 @@ package dev.dcore.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.dcore.node.process.OperatingSystem;
+import dev.dcore.node.internal.base.process.OperatingSystem;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package dev.dcore.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.node.Node;
-import dev.dcore.node.security.ThisMachine;
+import dev.dcore.node.internal.security.ThisMachine;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

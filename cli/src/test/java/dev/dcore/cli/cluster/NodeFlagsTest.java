@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.node.properties.NodeOption;
-import dev.dcore.node.properties.NodeOptions;
+import dev.dcore.node.internal.assembly.options.NodeOption;
+import dev.dcore.node.internal.assembly.options.NodeOptions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

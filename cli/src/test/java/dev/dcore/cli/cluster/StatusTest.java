@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.store.GroupStatuses;
 import dev.dcore.cli.store.StoreView;
-import dev.dcore.node.store.GroupApi.GroupStatus;
-import dev.dcore.node.store.Votes;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.store.Votes;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

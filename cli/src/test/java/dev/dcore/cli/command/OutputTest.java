@@ -3,9 +3,9 @@ package dev.dcore.cli.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.StandardStreams;
-import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.base.Words;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
+import dev.dcore.node.internal.base.Words;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

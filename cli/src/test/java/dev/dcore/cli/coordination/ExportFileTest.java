@@ -3,8 +3,8 @@ package dev.dcore.cli.coordination;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.io.coordinators.MemoryStore;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.io.internal.coordinators.MemoryStore;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.KvOp;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

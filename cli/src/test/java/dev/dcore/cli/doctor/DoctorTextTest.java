@@ -2,7 +2,7 @@ package dev.dcore.cli.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.node.diagnostics.Finding;
+import dev.dcore.node.internal.diagnostics.Finding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static dev.dcore.kernel.monitoring.TraceEvent.Level.NOTABLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.cluster.swim.SwimTrace;
-import dev.dcore.node.TraceLog;
-import dev.dcore.node.admin.AgentLog;
+import dev.dcore.kernel.internal.membership.swim.SwimTrace;
+import dev.dcore.node.internal.diagnostics.AgentLog;
+import dev.dcore.node.internal.diagnostics.TraceLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.endpoints.Json;
-import dev.dcore.node.members.MembersApi;
-import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.internal.endpoints.Endpoint;
+import dev.dcore.node.internal.endpoints.Json;
+import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
 import org.junit.jupiter.api.Test;
 
 /// Checks the human-readable output of the membership commands.

@@ -2,8 +2,8 @@ package dev.dcore.cli.security;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.security.SecurityApi.Certificate;
-import dev.dcore.node.security.SecurityApi.CertificateList;
+import dev.dcore.node.internal.security.SecurityApi.Certificate;
+import dev.dcore.node.internal.security.SecurityApi.CertificateList;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

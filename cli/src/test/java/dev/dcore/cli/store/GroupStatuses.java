@@ -1,8 +1,8 @@
 package dev.dcore.cli.store;
 
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.endpoints.Json;
-import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.endpoints.Json;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

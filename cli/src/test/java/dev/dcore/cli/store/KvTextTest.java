@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.store.StoreLimits;
-import dev.dcore.node.store.KvApi;
-import dev.dcore.node.store.KvApi.Notice;
+import dev.dcore.node.internal.store.KvApi;
+import dev.dcore.node.internal.store.KvApi.Notice;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;

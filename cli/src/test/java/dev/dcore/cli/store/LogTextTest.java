@@ -3,9 +3,9 @@ package dev.dcore.cli.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.persistence.log.Inspection;
-import dev.dcore.kernel.persistence.log.Inspection.SegmentFacts;
-import dev.dcore.kernel.persistence.log.LogEffect;
+import dev.dcore.kernel.internal.storage.log.Inspection;
+import dev.dcore.kernel.internal.storage.log.Inspection.SegmentFacts;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

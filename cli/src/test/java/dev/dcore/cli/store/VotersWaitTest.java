@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.GroupApi.GroupStatus;
-import dev.dcore.node.store.Votes;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.store.Votes;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

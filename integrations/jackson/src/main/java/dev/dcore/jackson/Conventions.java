@@ -3,7 +3,7 @@ package dev.dcore.jackson;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.dcore.node.json.Variants;
+import dev.dcore.node.internal.base.json.Variants;
 import java.time.Month;
 import java.time.Year;
 import java.util.ArrayList;

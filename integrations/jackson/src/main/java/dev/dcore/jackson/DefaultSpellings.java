@@ -1,7 +1,7 @@
 package dev.dcore.jackson;
 
 import dev.dcore.node.Codec;
-import dev.dcore.node.json.JsonRecords;
+import dev.dcore.node.internal.base.json.JsonRecords;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.dcore.jackson;
 
 import dev.dcore.node.Codec;
-import dev.dcore.node.json.CheckedFormat;
-import dev.dcore.node.json.Variants;
+import dev.dcore.node.internal.base.json.CheckedFormat;
+import dev.dcore.node.internal.base.json.Variants;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;

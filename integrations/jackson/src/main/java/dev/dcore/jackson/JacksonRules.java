@@ -1,6 +1,6 @@
 package dev.dcore.jackson;
 
-import dev.dcore.node.json.Comparison;
+import dev.dcore.node.internal.base.json.Comparison;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

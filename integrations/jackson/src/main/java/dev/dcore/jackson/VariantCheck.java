@@ -1,6 +1,6 @@
 package dev.dcore.jackson;
 
-import dev.dcore.node.json.Variants;
+import dev.dcore.node.internal.base.json.Variants;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

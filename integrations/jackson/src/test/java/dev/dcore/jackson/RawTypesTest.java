@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.dcore.node.Codec;
-import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.internal.messaging.Payloads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.dcore.node.Codec;
-import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.internal.messaging.Payloads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.dcore.io.coordinators.Election;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.node.TooManyRequests;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -2,8 +2,8 @@ package dev.dcore.spring;
 
 import dev.dcore.jackson.JacksonCodec;
 import dev.dcore.node.Codec;
-import dev.dcore.node.properties.Misconfigured;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;

@@ -2,8 +2,8 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.Dcore;
-import dev.dcore.node.properties.Misconfigured;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;

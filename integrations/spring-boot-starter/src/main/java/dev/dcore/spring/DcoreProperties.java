@@ -2,7 +2,7 @@ package dev.dcore.spring;
 
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,8 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.ReflectionUtils;
 
 /// The `dcore.*` configuration properties. Spring generates the metadata for IDEs from this record,
-/// which therefore has a component for each property in [dev.dcore.node.properties.NodeOption].
-/// IDEs show the descriptions as plain text.
+/// which therefore has a component for each property in
+/// [dev.dcore.node.internal.assembly.options.NodeOption]. IDEs show the descriptions as plain text.
 ///
 /// @param enabled Whether to start a member or a client, and to take part in elections.
 /// @param name Name of this instance, unique in the cluster. A member keeps the name that its data

@@ -6,7 +6,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.dcore.spring;
 
 import dev.dcore.node.Dcore;
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;

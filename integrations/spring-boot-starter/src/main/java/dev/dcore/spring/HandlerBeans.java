@@ -1,8 +1,8 @@
 package dev.dcore.spring;
 
-import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.dcore.spring;
 import dev.dcore.node.Job;
 import dev.dcore.node.KeptMessage;
 import dev.dcore.node.TextTransaction;
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

@@ -1,14 +1,14 @@
 package dev.dcore.spring;
 
-import dev.dcore.io.platform.Upkeep;
+import dev.dcore.io.internal.platform.Upkeep;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.node.monitoring.Health;
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -1,7 +1,7 @@
 package dev.dcore.spring;
 
-import dev.dcore.node.properties.Misconfigured;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.ZoneId;

@@ -1,6 +1,6 @@
 package dev.dcore.spring;
 
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.dcore.spring;
 
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

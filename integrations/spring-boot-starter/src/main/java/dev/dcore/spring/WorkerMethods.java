@@ -1,6 +1,6 @@
 package dev.dcore.spring;
 
-import static dev.dcore.node.properties.Misconfigured.check;
+import static dev.dcore.node.internal.assembly.options.Misconfigured.check;
 
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Job;
@@ -10,8 +10,8 @@ import dev.dcore.node.KeptHandler;
 import dev.dcore.node.KeptMessage;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.TextTransaction;
-import dev.dcore.node.properties.Misconfigured;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.dcore.spring;
 
 import dev.dcore.node.Dcore;
 import dev.dcore.node.WorkerGroup;
-import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

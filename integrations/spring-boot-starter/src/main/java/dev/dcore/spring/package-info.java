@@ -3,9 +3,9 @@
 /// on that bean. For scheduled methods, start with [dev.dcore.spring.OnOneInstance]. For job
 /// workers and topic subscribers, start with `Workers`.
 ///
-/// Invariant: this package uses only dcore's public API and the package `node.properties`. It never
-/// loads Actuator, Jackson or Spring Integration classes unless they are on the application's class
-/// path.
+/// Invariant: this package uses only dcore's public API and the package
+/// `node.internal.assembly.options`. It never loads Actuator, Jackson or Spring Integration classes
+/// unless they are on the application's class path.
 @NullMarked
 package dev.dcore.spring;
 

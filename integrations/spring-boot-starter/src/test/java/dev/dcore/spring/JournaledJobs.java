@@ -2,7 +2,7 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.node.Node;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

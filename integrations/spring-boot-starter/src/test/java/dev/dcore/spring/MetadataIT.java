@@ -3,7 +3,7 @@ package dev.dcore.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;

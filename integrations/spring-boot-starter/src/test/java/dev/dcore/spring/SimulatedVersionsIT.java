@@ -52,12 +52,12 @@ class SimulatedVersionsIT {
   /// An injected bug and the failure that the run should report.
   enum Mutant {
     REPLICATED_VALUE_DROPS_UNKNOWN_FIELDS(
-        "node/src/main/java/dev/dcore/node/crdt/TypedValues.java",
+        "node/src/main/java/dev/dcore/node/internal/crdt/TypedValues.java",
         "UnknownFields.carry(oldValues, encoded, reencoding())",
         "UnknownFields.carry(List.of(), encoded, reencoding())",
         "an account has lost its coupon"),
     SETTING_DROPS_UNKNOWN_FIELDS(
-        "node/src/main/java/dev/dcore/node/configuration/SettingValues.java",
+        "node/src/main/java/dev/dcore/node/internal/coordination/configuration/SettingValues.java",
         "UnknownFields.carry(List.of(stored),",
         "UnknownFields.carry(List.of(),",
         "the setting has lost its discount"),

@@ -2,9 +2,9 @@ package dev.dcore.vertx;
 
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.Dcore;
-import dev.dcore.node.properties.ClientStart;
-import dev.dcore.node.properties.MemberStart;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.internal.assembly.options.ClientStart;
+import dev.dcore.node.internal.assembly.options.MemberStart;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.time.Duration;
 import java.util.Objects;
 

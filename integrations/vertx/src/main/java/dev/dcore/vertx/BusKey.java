@@ -2,7 +2,7 @@ package dev.dcore.vertx;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.dcore.io.identity.SelfSigned;
+import dev.dcore.io.internal.security.SelfSigned;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;

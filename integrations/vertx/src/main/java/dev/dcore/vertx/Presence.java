@@ -2,13 +2,13 @@ package dev.dcore.vertx;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.store.TxnCommand;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
-import dev.dcore.kernel.store.TxnCommand;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
 import java.util.ArrayDeque;

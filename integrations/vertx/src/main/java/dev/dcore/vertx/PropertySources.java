@@ -1,8 +1,8 @@
 package dev.dcore.vertx;
 
-import dev.dcore.kernel.base.TypedText;
-import dev.dcore.node.properties.Misconfigured;
-import dev.dcore.node.properties.StartProperties;
+import dev.dcore.kernel.internal.base.TypedText;
+import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.assembly.options.StartProperties;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package dev.dcore.vertx;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;

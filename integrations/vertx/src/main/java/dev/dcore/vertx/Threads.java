@@ -3,7 +3,7 @@ package dev.dcore.vertx;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.node.Dcore;
 import java.time.Duration;
 import java.util.List;

@@ -14,10 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.SelfSigned;
+import dev.dcore.io.internal.security.SelfSigned;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Dcore;

@@ -1,10 +1,10 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.coordinators.Controller;
-import dev.dcore.kernel.coordinators.Duty;
-import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.recipes.locks.Controller;
+import dev.dcore.kernel.internal.recipes.locks.Duty;
+import dev.dcore.kernel.internal.recipes.locks.HolderInput;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import java.time.Duration;
 import java.util.Objects;

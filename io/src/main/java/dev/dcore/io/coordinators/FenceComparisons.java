@@ -1,10 +1,10 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvFailure;

@@ -1,8 +1,8 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.coordinators.Guarantees;
-import dev.dcore.kernel.store.Fence;
+import dev.dcore.kernel.internal.store.Fence;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;

@@ -2,7 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.store.Fence;
+import dev.dcore.kernel.internal.store.Fence;
 import java.time.Duration;
 
 /// Represents the ownership of a lock, a semaphore permit or a leadership. The program holds the

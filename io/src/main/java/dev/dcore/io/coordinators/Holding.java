@@ -2,7 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.Fence;
+import dev.dcore.kernel.internal.store.Fence;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

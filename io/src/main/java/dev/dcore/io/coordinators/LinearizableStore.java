@@ -2,7 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.internal.recipes.locks.Duty;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.kernel.coordinators.Claim;
+import dev.dcore.kernel.internal.recipes.locks.Claim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.kernel.store.NamedRules;
+import dev.dcore.kernel.internal.store.NamedRules;
 import java.nio.charset.StandardCharsets;
 
 /// Defines the keys under which locks, elections and the other coordination primitives are stored.
@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 /// dcore/group/NAME/PROGRAM    the tags of a group's participant
 /// dcore/service/NAME/...      an instance of a service; see CatalogueKeys
 /// dcore/guard/LEASE           rewritten so that a delayed request to queue fails; see Claim
-/// dcore/config/...            see dev.dcore.kernel.configuration.ConfigurationKeys
+/// dcore/config/...            see dev.dcore.kernel.internal.recipes.configuration.ConfigurationKeys
 /// dcore/setting/...           settings that are replicated by gossip; see GossipConfiguration
 /// ```
 final class Names {

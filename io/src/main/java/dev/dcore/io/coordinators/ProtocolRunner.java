@@ -1,13 +1,13 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.io.platform.InlineReplies;
-import dev.dcore.kernel.base.EffectQueue;
-import dev.dcore.kernel.base.Protocol;
-import dev.dcore.kernel.coordinators.Claim;
-import dev.dcore.kernel.coordinators.HolderEffect;
-import dev.dcore.kernel.coordinators.HolderInput;
+import dev.dcore.io.internal.platform.InlineReplies;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.Fence;
+import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.internal.base.Protocol;
+import dev.dcore.kernel.internal.recipes.locks.Claim;
+import dev.dcore.kernel.internal.recipes.locks.HolderEffect;
+import dev.dcore.kernel.internal.recipes.locks.HolderInput;
+import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvWatch;

@@ -1,7 +1,7 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.kernel.store.Fence;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.kernel.internal.store.Fence;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

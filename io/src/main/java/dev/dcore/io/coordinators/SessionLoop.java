@@ -1,11 +1,11 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.retry.Uninterruptibly;
-import dev.dcore.kernel.base.EffectQueue;
-import dev.dcore.kernel.coordinators.Claim;
-import dev.dcore.kernel.coordinators.HolderInput;
-import dev.dcore.kernel.coordinators.Session;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.io.internal.retry.Uninterruptibly;
+import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.internal.recipes.locks.Claim;
+import dev.dcore.kernel.internal.recipes.locks.HolderInput;
+import dev.dcore.kernel.internal.recipes.locks.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - the [Session], a lease that the client renews; a lost session is replaced on demand
 /// - each [Claim], a place in the queue of a lock or an election, bound to that lease
-/// - each [dev.dcore.kernel.coordinators.Controller], a list-and-watch loop
+/// - each [dev.dcore.kernel.internal.recipes.locks.Controller], a list-and-watch loop
 ///
 /// A task for the loop is called a *step*. The loop has its own thread, but when the loop is idle,
 /// a claim's step runs directly on the calling thread ([#runHere]). *On the loop* means inside a

@@ -1,6 +1,6 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvWatch;

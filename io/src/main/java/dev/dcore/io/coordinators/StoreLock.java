@@ -1,16 +1,16 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.coordinators.Claim;
-import dev.dcore.kernel.coordinators.TokenBase;
+import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.recipes.locks.Claim;
+import dev.dcore.kernel.internal.recipes.locks.TokenBase;
+import dev.dcore.kernel.internal.store.TokenOrigin;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.kernel.store.TokenOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;

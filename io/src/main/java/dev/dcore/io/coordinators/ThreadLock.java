@@ -1,7 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.io.coordinators.ThreadHolds.Hold;
-import dev.dcore.io.retry.Backoff;
+import dev.dcore.io.internal.retry.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.platform.ClientMemory;
+import dev.dcore.io.internal.platform.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.http.server.ClientConnection;
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.internal.http.ClientConnection;
+import dev.dcore.io.internal.net.LoopThread;
+import dev.dcore.io.internal.platform.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

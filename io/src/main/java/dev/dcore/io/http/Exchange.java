@@ -1,7 +1,7 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.io.platform.ClientMemory.Use;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.io.internal.platform.ClientMemory.Use;
 import dev.dcore.kernel.errors.ErrorCode;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DateFormatter;

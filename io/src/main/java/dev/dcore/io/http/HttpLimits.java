@@ -1,6 +1,6 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.platform.OpenFiles;
+import dev.dcore.io.internal.platform.OpenFiles;
 import dev.dcore.kernel.annotations.Internal;
 import java.time.Duration;
 

@@ -1,11 +1,11 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.http.server.ConnectionTable;
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.Tcp;
-import dev.dcore.io.platform.Upkeep;
-import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.internal.http.ConnectionTable;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.io.internal.platform.Tcp;
+import dev.dcore.io.internal.platform.Upkeep;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import dev.dcore.kernel.annotations.Internal;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;

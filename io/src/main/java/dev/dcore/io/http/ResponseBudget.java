@@ -1,7 +1,7 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.io.internal.platform.OrderedSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

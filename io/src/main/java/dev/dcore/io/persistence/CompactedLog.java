@@ -1,6 +1,8 @@
 package dev.dcore.io.persistence;
 
-import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.internal.disk.DirectoryLock;
+import dev.dcore.io.internal.disk.FileDisk;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;

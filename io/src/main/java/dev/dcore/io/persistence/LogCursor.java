@@ -1,12 +1,12 @@
 package dev.dcore.io.persistence;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
+import dev.dcore.kernel.internal.storage.log.LogReader;
+import dev.dcore.kernel.internal.storage.log.ReaderEffect;
+import dev.dcore.kernel.internal.storage.log.ReaderInput;
 import dev.dcore.kernel.persistence.Disk;
-import dev.dcore.kernel.persistence.log.LogEffect;
-import dev.dcore.kernel.persistence.log.LogReader;
 import dev.dcore.kernel.persistence.log.LogRecord;
-import dev.dcore.kernel.persistence.log.ReaderEffect;
-import dev.dcore.kernel.persistence.log.ReaderInput;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

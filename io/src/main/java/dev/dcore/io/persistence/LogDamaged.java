@@ -2,7 +2,7 @@ package dev.dcore.io.persistence;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.persistence.log.LogEffect;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import java.io.IOException;
 
 /// Thrown when a log contains corrupt data that had already been synced to disk. The log is left

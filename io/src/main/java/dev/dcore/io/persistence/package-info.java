@@ -1,8 +1,7 @@
-/// Storage on real files. Start with [FileDisk], which implements the kernel's `Disk` interface.
-/// [WriteAheadLog] and [CompactedLog] offer the kernel's logs as thread-safe libraries, and
-/// [DirectoryLock] keeps a second node out of a data directory.
+/// The kernel's logs as thread-safe libraries on real files: [WriteAheadLog] and [CompactedLog]. A
+/// [StateBackend] keeps a replica's state on disk.
 ///
-/// Invariant: this package never runs a `Disk` operation on the node's event loop.
+/// Invariant: this package never acknowledges a record before its sync policy allows.
 @NullMarked
 package dev.dcore.io.persistence;
 

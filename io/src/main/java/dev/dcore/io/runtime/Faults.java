@@ -1,14 +1,15 @@
 package dev.dcore.io.runtime;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.transport.Loop;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.io.internal.platform.MonotonicClock;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.chaos.Link;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;
 import java.util.List;
@@ -188,13 +189,19 @@ public final class Faults {
   }
 
   /// Sets the node's event loop. Called before the node uses its transport or disk.
-  synchronized void setLoop(Loop eventLoop) {
+  ///
+  /// @hidden
+  @Internal
+  public synchronized void setLoop(Loop eventLoop) {
     loop = eventLoop;
   }
 
   /// Updates the map from addresses to member names. The map is needed because faults identify
   /// members by name, while the transport knows only addresses.
-  void onMemberEvent(MemberEvent change) {
+  ///
+  /// @hidden
+  @Internal
+  public void onMemberEvent(MemberEvent change) {
     Member peer = change.member();
     if (change.kind() == MemberEvent.Kind.REAPED || change.kind() == MemberEvent.Kind.REPLACED) {
       names.remove(peer.address(), peer.name());
@@ -210,17 +217,26 @@ public final class Faults {
   }
 
   /// Whether no fault is active.
-  boolean isEmpty() {
+  ///
+  /// @hidden
+  @Internal
+  public boolean isEmpty() {
     return active.isEmpty();
   }
 
   /// Returns the combined faults on the link to a peer.
-  Link to(Address peer) {
+  ///
+  /// @hidden
+  @Internal
+  public Link to(Address peer) {
     return link(peer, true);
   }
 
   /// Returns the combined faults on the link from a peer.
-  Link from(Address peer) {
+  ///
+  /// @hidden
+  @Internal
+  public Link from(Address peer) {
     return link(peer, false);
   }
 
@@ -241,7 +257,10 @@ public final class Faults {
   }
 
   /// Returns the active faults of the given kind that affect this node's disk.
-  <F extends Fault> List<F> ofDisk(Class<F> kind) {
+  ///
+  /// @hidden
+  @Internal
+  public <F extends Fault> List<F> ofDisk(Class<F> kind) {
     return active.isEmpty()
         ? List.of()
         : active.stream()

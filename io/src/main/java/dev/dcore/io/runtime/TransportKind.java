@@ -1,9 +1,10 @@
 package dev.dcore.io.runtime;
 
-import dev.dcore.io.transport.InProcessTransport;
-import dev.dcore.io.transport.NettyTransport;
-import dev.dcore.io.transport.NodeTransport;
+import dev.dcore.io.internal.net.InProcessTransport;
+import dev.dcore.io.internal.net.NettyTransport;
+import dev.dcore.io.internal.net.NodeTransport;
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 
 /// The transport through which a node reaches other nodes. All members of a cluster must use the
 /// same one.
@@ -18,7 +19,9 @@ public enum TransportKind {
   /// In-memory delivery between nodes in one process. It is fast and uses no network port.
   IN_PROCESS;
 
-  NodeTransport.Binder binder() {
+  /// @hidden
+  @Internal
+  public NodeTransport.Binder binder() {
     return switch (this) {
       case TCP -> NettyTransport::bind;
       case WEBSOCKET -> NettyTransport::bindWebSocket;

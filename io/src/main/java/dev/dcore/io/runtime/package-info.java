@@ -1,9 +1,7 @@
-/// Runs one node on real threads, sockets and files. Start with [NodeLoop].
+/// Choices for a node that runs on real threads: its [TransportKind], and the [Faults] that a test
+/// injects.
 ///
-/// A program that embeds a node needs no JVM flags; `docs/reference/java-library.md` recommends a
-/// few. Agents use the flags in `jvm-agent.flags` of the module `cli`.
-///
-/// Invariant: this package never runs a node's logic outside the node's event loop.
+/// Invariant: this package never injects a fault that nobody asked for.
 @NullMarked
 package dev.dcore.io.runtime;
 

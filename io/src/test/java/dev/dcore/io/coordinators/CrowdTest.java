@@ -8,10 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.coordinators.Guarantees;
-import dev.dcore.kernel.coordinators.TokenBase;
+import dev.dcore.io.internal.coordinators.MemoryStore;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.recipes.locks.TokenBase;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;

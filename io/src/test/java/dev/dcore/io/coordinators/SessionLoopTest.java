@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.coordinators.HolderEffect;
-import dev.dcore.kernel.coordinators.HolderInput;
+import dev.dcore.io.internal.coordinators.MemoryStore;
+import dev.dcore.kernel.internal.recipes.locks.HolderEffect;
+import dev.dcore.kernel.internal.recipes.locks.HolderInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

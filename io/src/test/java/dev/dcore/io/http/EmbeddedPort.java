@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.io.platform.Tcp;
-import dev.dcore.kernel.memory.MemoryBudget;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.io.internal.platform.Tcp;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.platform.ClientMemory;
-import dev.dcore.kernel.memory.MemoryBudget;
+import dev.dcore.io.internal.platform.ClientMemory;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -9,7 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.persistence.log.Inspection.SegmentFacts;
+import dev.dcore.io.internal.disk.inspection.LogInspector;
+import dev.dcore.kernel.internal.storage.log.Inspection.SegmentFacts;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.LogIdentity;
 import dev.dcore.kernel.persistence.log.LogRecord;

@@ -2,7 +2,7 @@ package dev.dcore.kernel.applications;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.internal.membership.MemberName;
 import java.util.List;
 
 /// Describes an application: its name and version, where it runs, and what it depends on. An

@@ -1,6 +1,6 @@
-/// Describes and supervises the applications that nodes run. Start with [Supervisor].
+/// [ApplicationSpec] describes an application that nodes run.
 ///
-/// Invariant: this package never starts an application before its dependencies are available.
+/// Invariant: this package never starts an application; it only describes one.
 @NullMarked
 package dev.dcore.kernel.applications;
 

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.catalogue;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.transport.Address;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +52,10 @@ public record Registration(
   }
 
   /// Returns a copy with a different address.
-  Registration at(Address other) {
+  ///
+  /// @hidden
+  @Internal
+  public Registration at(Address other) {
     return new Registration(service, other, tags, agent, check, intervalNanos);
   }
 

@@ -1,8 +1,7 @@
-/// The service registry: the address and health of each instance of a service. Start with
-/// [CatalogueDuty], which watches the catalogue's keys.
+/// The records of service discovery: a [Registration] announces an [Instance], which has a
+/// [Health].
 ///
-/// Invariant: this package writes an instance's health or new address only if its registration is
-/// unchanged, so a delayed write never resurrects a removed instance.
+/// Invariant: this package never checks or stores an instance; it only describes one.
 @NullMarked
 package dev.dcore.kernel.catalogue;
 

@@ -2,7 +2,7 @@ package dev.dcore.kernel.chaos;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.internal.membership.MemberName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.chaos;
 
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.dcore.kernel.chaos;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import java.math.BigDecimal;
 import java.time.Duration;
 

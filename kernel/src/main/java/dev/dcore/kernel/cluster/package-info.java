@@ -1,6 +1,5 @@
-/// Cluster membership types: [Member], its [MemberState] and its [Phase]. The protocols are in the
-/// subpackages: `swim` maintains each node's weakly consistent view, `stable` agrees on a sequence
-/// of views, and `events` broadcasts user events.
+/// The members of a cluster: [Member], its [MemberState] and its [Phase], and the [StableView] on
+/// which they agree.
 ///
 /// Invariant: this package never marks a member as alive unless the member itself has announced
 /// that it is.

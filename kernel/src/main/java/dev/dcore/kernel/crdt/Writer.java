@@ -1,7 +1,7 @@
 package dev.dcore.kernel.crdt;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 
 /// Identifies a source of CRDT updates. Each writer numbers its updates 1, 2, 3 and so on. A
 /// process that may have forgotten its last number must continue as a new writer, so that it never

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.identity;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 
 /// SWIM's incarnation number, which orders the gossip about one member. A member refutes a
 /// suspicion by raising it. It combines the *boot number*, which counts the node's starts, with a

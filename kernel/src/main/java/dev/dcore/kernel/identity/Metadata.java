@@ -2,7 +2,7 @@ package dev.dcore.kernel.identity;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.dcore.kernel.identity;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.base.Mix;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,9 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
     return hash(high, low);
   }
 
-  static int hash(long high, long low) {
+  /// @hidden
+  @Internal
+  public static int hash(long high, long low) {
     return (int) Mix.combine(high, low);
   }
 

@@ -2,7 +2,7 @@ package dev.dcore.kernel.identity;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.nio.ByteBuffer;
 
 /// The identity that a node stores in its data directory: its id and the number of times it has

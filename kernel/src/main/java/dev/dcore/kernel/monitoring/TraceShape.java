@@ -1,5 +1,6 @@
 package dev.dcore.kernel.monitoring;
 
+import dev.dcore.kernel.internal.base.TraceName;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

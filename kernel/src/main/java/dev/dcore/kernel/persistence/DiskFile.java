@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 
 /// An entry of a directory listing.
 ///

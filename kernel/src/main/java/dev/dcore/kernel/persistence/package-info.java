@@ -1,8 +1,7 @@
-/// The asynchronous disk interface, and crash-safe storage for small values. Start with [Disk],
-/// which defines the ordering and durability that all storage relies on. [SlotPair] stores a value
-/// that must never be lost. [SlotTurns] is cheaper, but may return an older value after corruption.
+/// The asynchronous disk interface. Start with [Disk], which defines the ordering and durability
+/// that all storage relies on.
 ///
-/// Invariant: this package never reports data as durable before it is synced.
+/// Invariant: this package never performs I/O; it only defines the operations and their results.
 @NullMarked
 package dev.dcore.kernel.persistence;
 

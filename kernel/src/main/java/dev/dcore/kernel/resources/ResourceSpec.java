@@ -3,7 +3,7 @@ package dev.dcore.kernel.resources;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.kernel.store.NamedRules;
+import dev.dcore.kernel.internal.store.NamedRules;
 
 /// Describes a resource, and constrains which member may own it.
 ///

@@ -1,7 +1,8 @@
 package dev.dcore.kernel.resources;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.base.Mix;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,14 +41,20 @@ public interface Strategy {
     private final Host host;
     private final double relativeCapacity;
     private final long hash;
-    long weight;
+
+    /// @hidden
+    @Internal public long weight;
 
     /// The names of the member's resources.
-    final List<String> names = new ArrayList<>();
+    ///
+    /// @hidden
+    @Internal public final List<String> names = new ArrayList<>();
 
     /// Total weight of the resources that are moving away. Their capacity stays reserved in case a
     /// move is cancelled.
-    long reserved;
+    ///
+    /// @hidden
+    @Internal public long reserved;
 
     /// Creates a candidate for a test of your own strategy.
     public static Load of(Host host, long weight) {
@@ -57,7 +64,10 @@ public interface Strategy {
     }
 
     /// @param relativeCapacity the member's capacity relative to that of the others
-    Load(Host host, double relativeCapacity) {
+    ///
+    /// @hidden
+    @Internal
+    public Load(Host host, double relativeCapacity) {
       this.host = host;
       this.relativeCapacity = relativeCapacity;
       this.hash = Mix.combine(0, host.name());
@@ -74,11 +84,16 @@ public interface Strategy {
     }
 
     /// Returns what this member's weight per unit of capacity would be after adding `extraWeight`.
-    double share(long extraWeight) {
+    ///
+    /// @hidden
+    @Internal
+    public double share(long extraWeight) {
       return (weight + extraWeight) / relativeCapacity;
     }
 
-    double relativeCapacity() {
+    /// @hidden
+    @Internal
+    public double relativeCapacity() {
       return relativeCapacity;
     }
 

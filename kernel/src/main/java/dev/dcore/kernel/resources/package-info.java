@@ -1,9 +1,7 @@
-/// Cluster sharding. A *resource*, such as a shard, is owned by one member at a time. Among the
-/// members that accept resources of a type, the oldest assigns the owners ([Placing]). Each owner
-/// then runs its resources ([Hosting]). Start with [ResourceDuty].
+/// Describes sharded resources, and how they are placed on members. Start with [ResourceSpec] and
+/// [Strategy].
 ///
-/// Invariant: this package never lets a second owner start before the first has stopped or its
-/// session has ended.
+/// Invariant: this package never moves a resource; it only proposes its place.
 @NullMarked
 package dev.dcore.kernel.resources;
 

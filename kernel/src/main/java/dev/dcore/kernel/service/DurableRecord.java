@@ -1,7 +1,7 @@
 package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.Arrays;
 

@@ -2,7 +2,6 @@ package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
 import java.util.function.Consumer;
 
 /// Handles the requests that other nodes send to one *subject*, which is the name under which the

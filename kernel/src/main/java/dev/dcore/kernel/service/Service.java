@@ -2,7 +2,7 @@ package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeIdentity;
 
 /// A protocol that runs on a node. A service is a single class that handles the protocol's messages

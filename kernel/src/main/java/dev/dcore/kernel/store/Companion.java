@@ -2,7 +2,7 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Occupancy;
+import dev.dcore.kernel.internal.base.Occupancy;
 import java.util.List;
 
 /// The local, unreplicated part of a state machine. It tracks what only a leader can know, such as

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.store.mvcc.JournalRetention;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.store.mvcc.JournalRetention;
 
 /// Describes the history (past versions of keys) that a replica of the key-value store currently
-/// retains. [HistoryLimits] bounds that history.
+/// retains. `HistoryLimits` bounds that history.
 ///
 /// @param horizon the oldest revision that can be read; a watch can start right after it
 /// @param bytes the size of the history, measured in the same way as its limit

@@ -1,17 +1,17 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.store.mvcc.LeaseKind;
 import dev.dcore.kernel.persistence.state.Entry;
-import dev.dcore.kernel.store.mvcc.LeaseKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// A lease as stored in the replicated state. Its expiry time is not stored: only the leader tracks
-/// it (see [KvCompanion]).
+/// it (see `KvCompanion`).
 ///
 /// ```text
 /// offset  0     8         16     20
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 ///         +-----+---------+------+------------+-------+
 /// ```
 ///
-/// The `checkpoint` is a logical time of eight bytes ([LeaseCheckpoint]). It is present only if the
+/// The `checkpoint` is a logical time of eight bytes (`LeaseCheckpoint`). It is present only if the
 /// highest bit of `keys` is set.
 ///
 /// The `owner` field is optional, and only leases created through etcd's API have it. It holds the
-/// owner's name in UTF-8, so that the lease can be charged to that owner's [LeaseAllowance].
+/// owner's name in UTF-8, so that the lease can be charged to that owner's `LeaseAllowance`.
 ///
 /// @param ttlNanos the time to live after each renewal
 /// @param granted the revision at which the lease was granted
@@ -47,12 +47,12 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
     return Math.clamp(ttlNanos / 8, Duration.ofMinutes(1).toNanos(), Duration.ofHours(1).toNanos());
   }
 
-  static @Nullable Lease find(StateReader state, LeaseKind kind, long id) {
+  public static @Nullable Lease find(StateReader state, LeaseKind kind, long id) {
     Entry found = state.entry(kind.lease(id));
     return found == null ? null : of(found);
   }
 
-  static Lease of(Entry record) {
+  public static Lease of(Entry record) {
     return decode(LeaseKind.idOf(record.key()), record.value());
   }
 
@@ -60,7 +60,7 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
     return encode(null, null);
   }
 
-  byte[] encode(@Nullable Long checkpoint, @Nullable String owner) {
+  public byte[] encode(@Nullable Long checkpoint, @Nullable String owner) {
     ByteBuffer out = ByteBuffer.allocate(checkpoint == null ? BYTES : BYTES + Long.BYTES);
     out.putLong(ttlNanos).putLong(granted);
     if (checkpoint == null) {
@@ -71,12 +71,12 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
     return owner == null ? out.array() : Bytes.joined(out.array(), Bytes.utf8(owner));
   }
 
-  static @Nullable Long checkpointOf(Entry record) {
+  public static @Nullable Long checkpointOf(Entry record) {
     boolean present = (Bytes.getInt(record.value(), KEYS_OFFSET) & HAS_CHECKPOINT) != 0;
     return present ? Bytes.getLong(record.value(), BYTES) : null;
   }
 
-  static @Nullable String ownerOf(Entry record) {
+  public static @Nullable String ownerOf(Entry record) {
     int offset = checkpointOf(record) == null ? BYTES : BYTES + Long.BYTES;
     int length = record.value().length - offset;
     return length == 0 ? null : new String(record.value(), offset, length, StandardCharsets.UTF_8);
@@ -88,7 +88,7 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
     return new Lease(id, in.getLong(), in.getLong(), in.getInt() & ~HAS_CHECKPOINT);
   }
 
-  Lease withKeys(int keys) {
+  public Lease withKeys(int keys) {
     return new Lease(id, ttlNanos, granted, keys);
   }
 }

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 
 /// Identifies a client session, within which retried commands are deduplicated. The log position
 /// makes the id unique, so that delayed messages of an old session are not mistaken for those of a

@@ -2,16 +2,16 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.internal.base.Abilities;
+import dev.dcore.kernel.internal.store.mvcc.JournalRetention;
+import dev.dcore.kernel.internal.store.mvcc.KeySpace;
+import dev.dcore.kernel.internal.store.mvcc.StateSize;
+import dev.dcore.kernel.internal.store.mvcc.SystemRecords;
 import dev.dcore.kernel.persistence.state.ChangePage;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.store.mvcc.JournalRetention;
-import dev.dcore.kernel.store.mvcc.KeySpace;
-import dev.dcore.kernel.store.mvcc.StateSize;
-import dev.dcore.kernel.store.mvcc.SystemRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class StateHistory implements StateReader {
   /// Placeholder limits for a view that is not used to validate proposals: any version, and
   /// unlimited capacity.
-  static final Abilities UNLIMITED = new Abilities(Integer.MAX_VALUE, Long.MAX_VALUE, List.of());
+  ///
+  /// @hidden
+  @Internal
+  public static final Abilities UNLIMITED =
+      new Abilities(Integer.MAX_VALUE, Long.MAX_VALUE, List.of());
 
   private final StateView view;
   private final Supplier<StateView> latest;
@@ -51,7 +55,10 @@ public final class StateHistory implements StateReader {
   ///   minus the size of the client sessions
   /// @param abilities the versions, features and capacity that all replicas support, for validating
   ///   proposals
-  StateHistory(
+  ///
+  /// @hidden
+  @Internal
+  public StateHistory(
       Supplier<StateView> latest, KeySpace space, long heldBytesOffset, Abilities abilities) {
     this.view = latest.get();
     this.latest = latest;
@@ -62,25 +69,37 @@ public final class StateHistory implements StateReader {
 
   /// Returns a view that contains only the keys in `part`. When several state machines share a
   /// store, this isolates their keys from each other.
-  StateHistory of(KeySpace part) {
+  ///
+  /// @hidden
+  @Internal
+  public StateHistory of(KeySpace part) {
     return new StateHistory(
         latest, new KeySpace(space.in(part.prefix())), heldBytesOffset, abilities);
   }
 
   /// Returns a view of the keys of all state machines. This is the inverse of [#of].
-  StateHistory whole() {
+  ///
+  /// @hidden
+  @Internal
+  public StateHistory whole() {
     return new StateHistory(latest, KeySpace.MACHINE, heldBytesOffset, abilities);
   }
 
   /// Returns an up-to-date view of the same keys, including the entries applied since this view was
   /// created.
-  StateHistory latest() {
+  ///
+  /// @hidden
+  @Internal
+  public StateHistory latest() {
     return new StateHistory(latest, space, heldBytesOffset, abilities);
   }
 
   /// Returns a clock that reads the logical time of the newest applied entry. The clock holds no
   /// reference to this view.
-  LongSupplier clock() {
+  ///
+  /// @hidden
+  @Internal
+  public LongSupplier clock() {
     Supplier<StateView> state = latest;
     return () -> state.get().nowNanos();
   }
@@ -90,17 +109,26 @@ public final class StateHistory implements StateReader {
   }
 
   /// Returns the newest command version that the log allows for the main state machine.
-  int storeVersion() {
+  ///
+  /// @hidden
+  @Internal
+  public int storeVersion() {
     return SystemRecords.version(view);
   }
 
   /// Returns the whole state, including the system records.
-  StateView view() {
+  ///
+  /// @hidden
+  @Internal
+  public StateView view() {
     return view;
   }
 
   /// Returns whether all voters support the feature; see [StateMachine#features].
-  boolean allHave(String feature) {
+  ///
+  /// @hidden
+  @Internal
+  public boolean allHave(String feature) {
     return abilities.lacking(List.of(feature)).isEmpty();
   }
 
@@ -148,7 +176,10 @@ public final class StateHistory implements StateReader {
   }
 
   /// Like [#entry(byte\[\])], but truncates the value to `valueBytesMax`.
-  @Nullable Entry head(byte[] key, int valueBytesMax) {
+  ///
+  /// @hidden
+  @Internal
+  public @Nullable Entry head(byte[] key, int valueBytesMax) {
     Entry found = view.head(space.in(key), valueBytesMax);
     return found == null ? null : found.withKey(key);
   }
@@ -165,13 +196,19 @@ public final class StateHistory implements StateReader {
   }
 
   /// Iterates over a range as of an earlier position, like [StateView#walkAt].
-  void walkAt(KeyRange range, OrderedView.Order order, long at, Predicate<Entry> visitor) {
+  ///
+  /// @hidden
+  @Internal
+  public void walkAt(KeyRange range, OrderedView.Order order, long at, Predicate<Entry> visitor) {
     walkAt(range, order, at, Integer.MAX_VALUE, () -> true, visitor);
   }
 
   /// Like the other `walkAt`, but may truncate each value to `valueBytesMax`. The caller can bound
   /// the work with `examine`, which is called before each key and returns whether to continue.
-  void walkAt(
+  ///
+  /// @hidden
+  @Internal
+  public void walkAt(
       KeyRange range,
       OrderedView.Order order,
       long at,
@@ -227,19 +264,28 @@ public final class StateHistory implements StateReader {
   }
 
   /// Returns [StateView#lastChange], which etcd's API reports as the store's revision.
-  long lastChange() {
+  ///
+  /// @hidden
+  @Internal
+  public long lastChange() {
     return view.lastChange();
   }
 
   /// Returns true if it is certain that no key changed between position `at` and the horizon. Only
   /// the keys visible through etcd's API count.
-  boolean unchangedUntilHorizon(long at) {
+  ///
+  /// @hidden
+  @Internal
+  public boolean unchangedUntilHorizon(long at) {
     return view.unchangedUntilHorizon(at);
   }
 
   /// Reconstructs the changes that were made to a range at a compacted position, or returns null if
   /// that is impossible; see [StateView#lastExpiredChanges].
-  @Nullable List<Entry> lastExpiredChanges(
+  ///
+  /// @hidden
+  @Internal
+  public @Nullable List<Entry> lastExpiredChanges(
       KeyRange range, long at, boolean puts, BooleanSupplier examine) {
     List<Entry> changes = view.lastExpiredChanges(space.in(range), at, puts, examine);
     return changes == null ? null : space.out(changes);

@@ -1,15 +1,16 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.store.mvcc.KeySpace;
+import dev.dcore.kernel.internal.store.mvcc.KvRetention;
+import dev.dcore.kernel.internal.store.mvcc.MergedWalk;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.store.mvcc.KeySpace;
-import dev.dcore.kernel.store.mvcc.KvRetention;
-import dev.dcore.kernel.store.mvcc.MergedWalk;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,9 @@ public final class StateWriter implements StateReader {
   private @Nullable Entry readEntry;
   private int readBytes;
 
-  StateWriter(StateHistory base, long position, long nowNanos, int version) {
+  /// @hidden
+  @Internal
+  public StateWriter(StateHistory base, long position, long nowNanos, int version) {
     this.base = base;
     this.position = position;
     this.nowNanos = nowNanos;
@@ -94,7 +97,10 @@ public final class StateWriter implements StateReader {
   }
 
   /// Like [#entry], but the value may be truncated to `valueBytes`.
-  @Nullable Entry head(byte[] key, int valueBytes) {
+  ///
+  /// @hidden
+  @Internal
+  public @Nullable Entry head(byte[] key, int valueBytes) {
     Entry changed = written.get(key);
     if (changed != null) {
       return changed.tombstone() ? null : changed;
@@ -116,7 +122,10 @@ public final class StateWriter implements StateReader {
   /// large range does not copy the whole state.
   ///
   /// @param valueBytesMax how many leading bytes of each value the caller needs
-  List<Entry> list(KeyRange range, int limit, OrderedView.Order order, int valueBytesMax) {
+  ///
+  /// @hidden
+  @Internal
+  public List<Entry> list(KeyRange range, int limit, OrderedView.Order order, int valueBytesMax) {
     List<Entry> entries = new ArrayList<>();
     if (limit > 0) {
       walk(range, order, valueBytesMax, entry -> entries.add(entry) && entries.size() < limit);
@@ -125,7 +134,11 @@ public final class StateWriter implements StateReader {
   }
 
   /// Like [StateView#walk], but includes this command's writes, whose values are never truncated.
-  void walk(KeyRange range, OrderedView.Order order, int valueBytesMax, Predicate<Entry> visitor) {
+  ///
+  /// @hidden
+  @Internal
+  public void walk(
+      KeyRange range, OrderedView.Order order, int valueBytesMax, Predicate<Entry> visitor) {
     NavigableMap<byte[], Entry> overlay = writtenIn(range);
     if (overlay.isEmpty()) {
       base.walk(range, order, valueBytesMax, visitor);
@@ -176,32 +189,48 @@ public final class StateWriter implements StateReader {
   /// Makes the key-value store record its *journal*, the long-term history of user keys, from this
   /// command on. [#discard] does not undo this call. It has no effect if the journal is already
   /// enabled, or on a nested writer returned by [#of].
-  void journal() {
+  ///
+  /// @hidden
+  @Internal
+  public void journal() {
     journals = true;
   }
 
-  boolean journals() {
+  /// @hidden
+  @Internal
+  public boolean journals() {
     return journals;
   }
 
   /// Sets the journal's retention limits.
-  void retain(KvRetention limits) {
+  ///
+  /// @hidden
+  @Internal
+  public void retain(KvRetention limits) {
     retention = limits;
   }
 
-  @Nullable KvRetention retention() {
+  /// @hidden
+  @Internal
+  public @Nullable KvRetention retention() {
     return retention;
   }
 
-  /// Returns a nested writer for one of the [NamedMachines]. That writer sees only the keys in
+  /// Returns a nested writer for one of the `NamedMachines`. That writer sees only the keys in
   /// `keySpace`.
-  StateWriter of(KeySpace keySpace, int machineVersion) {
+  ///
+  /// @hidden
+  @Internal
+  public StateWriter of(KeySpace keySpace, int machineVersion) {
     return new StateWriter(base.of(keySpace), position, nowNanos, machineVersion);
   }
 
   /// Merges the writes of a named state machine's nested writer into this one. That machine's calls
   /// to [#forget] are ignored, because they would also compact the other state machines' keys.
-  void add(KeySpace keySpace, StateWriter machineState) {
+  ///
+  /// @hidden
+  @Internal
+  public void add(KeySpace keySpace, StateWriter machineState) {
     changes.addAll(machineState.changes);
     for (Entry entry : machineState.written.values()) {
       Entry prefixed = keySpace.in(entry);
@@ -217,20 +246,30 @@ public final class StateWriter implements StateReader {
   }
 
   /// Returns the state without this command's writes.
-  StateHistory before() {
+  ///
+  /// @hidden
+  @Internal
+  public StateHistory before() {
     return base;
   }
 
-  List<Change> changes() {
+  /// @hidden
+  @Internal
+  public List<Change> changes() {
     return changes;
   }
 
   /// Returns whether this command has written or deleted a key of the range.
-  boolean hasWritten(KeyRange range) {
+  ///
+  /// @hidden
+  @Internal
+  public boolean hasWritten(KeyRange range) {
     return !writtenIn(range).isEmpty();
   }
 
-  long horizon() {
+  /// @hidden
+  @Internal
+  public long horizon() {
     return horizon;
   }
 

@@ -2,9 +2,9 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.memory.MemoryBudget;
-import dev.dcore.kernel.store.mvcc.StateSize;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
+import dev.dcore.kernel.internal.store.mvcc.StateSize;
 
 /// The size limits of a replicated store. They are checked when a command is proposed, not when it
 /// is applied, so existing log entries stay valid when the limits change.

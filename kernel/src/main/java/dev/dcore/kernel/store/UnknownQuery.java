@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
 
@@ -19,7 +20,9 @@ public final class UnknownQuery extends Exception implements Coded {
     this(ErrorCode.INVALID_ARGUMENT, reason);
   }
 
-  UnknownQuery(ErrorCode code, String reason) {
+  /// @hidden
+  @Internal
+  public UnknownQuery(ErrorCode code, String reason) {
     // Omit the stack trace, so that rejecting a client's malformed queries stays cheap.
     super(reason, null, false, false);
     this.code = code;

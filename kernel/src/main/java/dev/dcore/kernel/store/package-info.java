@@ -1,51 +1,8 @@
-/// Replicated state machines, which execute the commands in the Raft log.
+/// The replicated store's API. Users implement a [StateMachine], which reads through a
+/// [StateReader] and writes through a [StateWriter]. The records named `Kv…` are the commands,
+/// queries and answers of the key-value store.
 ///
-/// Start with [StateMachine], which users implement, and [ReplicatedState], which applies log
-/// entries to it. The key layout and the compaction of history are in
-/// `dev.dcore.kernel.store.mvcc`.
-///
-/// ## Applying the log
-///
-/// | idea | classes |
-/// |---|---|
-/// | a log entry | [ReplicatedEntry], [Operation], [Applied] |
-/// | the state machine and its view of the state | [StateMachine], [StateReader], [StateHistory], [StateWriter], [UserMachine] |
-/// | local work that is not replicated | [Companion], [WakingCompanion] |
-/// | several state machines in one log | [NamedMachines], [NamedCompanions], [NamedRules], [StoreTransaction] |
-///
-/// ## Clients
-///
-/// Section numbers refer to Ongaro's dissertation, "Consensus: Bridging Theory and Practice".
-///
-/// | section | classes |
-/// |---|---|
-/// | 6.2, routing requests to the leader | [Client], [ClientRoute], [ClientOperation]; [ClientCall] and [ClientReply], encoded by [ClientMessages] |
-/// | 6.3, linearizable semantics through sessions | [Sessions], [SessionId], [SessionLimits]; [SessionDisuse] for their expiry |
-/// | 6.4, read-only queries | [ReadLevel], [ClientCall.Query] |
-///
-/// ## The key-value store
-///
-/// It follows etcd's MVCC store, except that a revision is a log position.
-///
-/// | idea | classes |
-/// |---|---|
-/// | commands and queries | [KvMachine], [KvState]; [KvMutation], [KvQuery] and [KvAnswer], encoded by [KvMessages] |
-/// | commands that are encoded as transactions | [TxnCommand], [KvSwap], [LargePut] |
-/// | the rules of each command version | [StoreVersion] |
-/// | leases, as in etcd's lessor | [Lease], [LeaseDeadlines], [KvCompanion] |
-/// | etcd's own requests | [EtcdCommands], [EtcdQueries], [EtcdReads] |
-/// | limits | [StoreLimits], [HistoryLimits], [KvResultSize]; [QuotaMachine] and [QuotaLedger] for quotas |
-///
-/// ## Watches
-///
-/// | idea | classes |
-/// |---|---|
-/// | synced and unsynced watchers | [Watches], [Watcher], [WatchedRanges] |
-/// | changes, live and from the history | [AppliedChanges], [HistoryPages], [SharedChanges] |
-/// | requests and streams | [WatchRequests], [WatchFeeds], [WatchMessages], [FeedMessages] |
-///
-/// Invariant: this package never lets a clock or local data affect the replicated state. The result
-/// of an entry depends only on the entry and the preceding state.
+/// Invariant: this package never lets a state machine see a clock, or the keys of another machine.
 @NullMarked
 package dev.dcore.kernel.store;
 

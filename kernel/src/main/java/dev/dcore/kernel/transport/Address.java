@@ -1,7 +1,7 @@
 package dev.dcore.kernel.transport;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 
 /// The address at which a node listens for both datagrams and streams. Immutable, with value
 /// equality. It is not a record because it caches its hash code, which is needed for every

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.transport;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.encoding.WireReader;
-import dev.dcore.kernel.encoding.WireWriter;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.wire.encoding.WireReader;
+import dev.dcore.kernel.internal.wire.encoding.WireWriter;
 import java.io.IOException;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;

@@ -2,8 +2,9 @@ package dev.dcore.kernel.transport;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.base.Slice;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.Slice;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -31,7 +32,7 @@ public final class MessageTable<M> {
     this.codes = byClass.values().stream().mapToInt(Integer::intValue).toArray();
   }
 
-  /// Returns the message's code for [Frame#type]. Codes are never reused.
+  /// Returns the message's code for `Frame.type`. Codes are never reused.
   ///
   /// @hidden
   @Internal

@@ -2,11 +2,13 @@ package dev.dcore.kernel.transport;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.base.Slice;
-import dev.dcore.kernel.encoding.WireReader;
-import dev.dcore.kernel.encoding.WireWriter;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.Slice;
+import dev.dcore.kernel.internal.wire.encoding.EnumCodes;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
+import dev.dcore.kernel.internal.wire.encoding.WireReader;
+import dev.dcore.kernel.internal.wire.encoding.WireWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

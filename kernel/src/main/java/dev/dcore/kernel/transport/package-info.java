@@ -1,4 +1,5 @@
-/// The wire format, and a node's interface to the network. Start with [Frame] and [Transport].
+/// The [Address] of a node, and the encoding of records as messages. Start with [RecordCodec] and
+/// [MessageTable].
 ///
 /// Invariant: this package never interprets a message.
 @NullMarked

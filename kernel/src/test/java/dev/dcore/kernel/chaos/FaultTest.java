@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.internal.recipes.Majority;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

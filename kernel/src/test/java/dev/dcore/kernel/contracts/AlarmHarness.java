@@ -1,6 +1,6 @@
 package dev.dcore.kernel.contracts;
 
-import dev.dcore.kernel.runtime.Alarm;
+import dev.dcore.kernel.internal.ports.Alarm;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -3,9 +3,9 @@ package dev.dcore.kernel.contracts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.transport.Transport;
-import dev.dcore.kernel.transport.TransportEvent.StreamFull;
-import dev.dcore.kernel.transport.TransportEvent.StreamWritable;
+import dev.dcore.kernel.internal.wire.Transport;
+import dev.dcore.kernel.internal.wire.TransportEvent.StreamFull;
+import dev.dcore.kernel.internal.wire.TransportEvent.StreamWritable;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

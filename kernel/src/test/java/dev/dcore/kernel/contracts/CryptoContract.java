@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.identity.Crypto;
-import dev.dcore.kernel.identity.Crypto.SenderKey;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.identity.Crypto;
+import dev.dcore.kernel.internal.identity.Crypto.SenderKey;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.contracts;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.nio.ByteBuffer;
 
 /// Builds frames for transport tests. The first four bytes hold the total length in big-endian

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.internal.wire.Transport;
+import dev.dcore.kernel.internal.wire.TransportEvent;
+import dev.dcore.kernel.internal.wire.TransportEvent.DatagramReceived;
+import dev.dcore.kernel.internal.wire.TransportEvent.StreamClosed;
+import dev.dcore.kernel.internal.wire.TransportEvent.StreamReceived;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.Transport;
-import dev.dcore.kernel.transport.TransportEvent;
-import dev.dcore.kernel.transport.TransportEvent.DatagramReceived;
-import dev.dcore.kernel.transport.TransportEvent.StreamClosed;
-import dev.dcore.kernel.transport.TransportEvent.StreamReceived;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;

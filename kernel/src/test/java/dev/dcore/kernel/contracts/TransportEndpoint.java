@@ -1,9 +1,9 @@
 package dev.dcore.kernel.contracts;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.wire.Transport;
+import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.Transport;
-import dev.dcore.kernel.transport.TransportEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,7 +3,8 @@ package dev.dcore.kernel.identity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.identity.Entropy;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,8 @@ package dev.dcore.kernel.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.internal.base.TraceName;
+import dev.dcore.kernel.internal.base.tracing.TraceText;
 import org.junit.jupiter.api.Test;
 
 class TraceRecordTest {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -11,15 +11,15 @@ import java.util.function.Predicate;
 
 /// A simple reference model of the replicated key-value store. It uses plain maps, which it copies
 /// for each revision and before each command that may fail.
-final class KvModel {
-  TreeMap<String, KvItem> items = new TreeMap<>();
+public final class KvModel {
+  public TreeMap<String, KvItem> items = new TreeMap<>();
   TreeMap<Long, Lease> leases = new TreeMap<>();
-  final TreeMap<Long, TreeMap<String, KvItem>> past = new TreeMap<>();
+  public final TreeMap<Long, TreeMap<String, KvItem>> past = new TreeMap<>();
   final TreeSet<String> touched = new TreeSet<>();
-  long horizon;
+  public long horizon;
   private long revision;
 
-  KvAnswer apply(long position, KvMutation mutation) {
+  public KvAnswer apply(long position, KvMutation mutation) {
     revision = position;
     touched.clear();
     TreeMap<String, KvItem> itemsBefore = new TreeMap<>(items);
@@ -34,7 +34,7 @@ final class KvModel {
     return answer;
   }
 
-  void passed(long position) {
+  public void passed(long position) {
     past.put(position, new TreeMap<>(items));
   }
 
@@ -159,7 +159,7 @@ final class KvModel {
   }
 
   /// Returns the watch events produced by the last command.
-  List<KvEvent> events() {
+  public List<KvEvent> events() {
     return touched.stream()
         .map(
             key ->
@@ -169,7 +169,8 @@ final class KvModel {
         .toList();
   }
 
-  KvAnswer.Found scan(Map<String, KvItem> from, KeyRange range, int limit, boolean descending) {
+  public KvAnswer.Found scan(
+      Map<String, KvItem> from, KeyRange range, int limit, boolean descending) {
     List<KvItem> all =
         new ArrayList<>(from.values().stream().filter(i -> range.contains(i.key())).toList());
     List<KvItem> inOrder = descending ? all.reversed() : all;
@@ -178,7 +179,7 @@ final class KvModel {
   }
 
   /// Returns the leases with their key counts.
-  List<Lease> leases() {
+  public List<Lease> leases() {
     return leases.values().stream()
         .map(
             lease ->
@@ -188,11 +189,11 @@ final class KvModel {
         .toList();
   }
 
-  static String text(byte[] bytes) {
+  public static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  static byte[] bytes(String text) {
+  public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

@@ -7,9 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.internal.base.Abilities;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.NamedMachines;
+import dev.dcore.kernel.internal.store.Operation;
+import dev.dcore.kernel.internal.store.ReplicatedEntry;
+import dev.dcore.kernel.internal.store.ReplicatedState;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;

@@ -1,16 +1,16 @@
 package dev.dcore.kernel.wire;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdRequest;
-import dev.dcore.kernel.etcd.EtcdRequest.Compare;
-import dev.dcore.kernel.etcd.EtcdRequest.DeleteRange;
-import dev.dcore.kernel.etcd.EtcdRequest.Put;
-import dev.dcore.kernel.etcd.EtcdRequest.Range;
-import dev.dcore.kernel.etcd.EtcdRequest.Txn;
-import dev.dcore.kernel.etcd.EtcdResponse;
-import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Compare;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.DeleteRange;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Put;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Txn;
+import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
+import dev.dcore.kernel.internal.store.etcd.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

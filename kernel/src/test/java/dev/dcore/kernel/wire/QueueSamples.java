@@ -1,9 +1,9 @@
 package dev.dcore.kernel.wire;
 
-import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.queue.QueueCommand;
-import dev.dcore.kernel.queue.QueueQuestion;
-import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.kernel.internal.store.queue.QueueCommand;
+import dev.dcore.kernel.internal.store.queue.QueueQuestion;
+import dev.dcore.kernel.store.QueueAnswer;
+import dev.dcore.kernel.store.QueuedJob;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

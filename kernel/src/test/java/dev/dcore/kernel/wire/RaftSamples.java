@@ -1,11 +1,11 @@
 package dev.dcore.kernel.wire;
 
-import dev.dcore.kernel.base.Abilities;
-import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.QuorumPolicy;
-import dev.dcore.kernel.consensus.RaftMessage;
-import dev.dcore.kernel.consensus.RaftMessages;
+import dev.dcore.kernel.internal.base.Abilities;
+import dev.dcore.kernel.internal.raft.Configuration;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.QuorumPolicy;
+import dev.dcore.kernel.internal.raft.RaftMessage;
+import dev.dcore.kernel.internal.raft.RaftMessages;
 import java.util.List;
 import java.util.Map;
 

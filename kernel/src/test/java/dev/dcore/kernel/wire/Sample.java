@@ -1,6 +1,6 @@
 package dev.dcore.kernel.wire;
 
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.function.Function;

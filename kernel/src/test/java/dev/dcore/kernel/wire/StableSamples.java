@@ -1,11 +1,11 @@
 package dev.dcore.kernel.wire;
 
-import dev.dcore.kernel.cluster.stable.Cut;
-import dev.dcore.kernel.cluster.stable.Newcomer;
-import dev.dcore.kernel.cluster.stable.StableMessage;
-import dev.dcore.kernel.cluster.stable.StableMessages;
-import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.cluster.Cut;
+import dev.dcore.kernel.cluster.Newcomer;
+import dev.dcore.kernel.cluster.StableView;
+import dev.dcore.kernel.internal.membership.stable.StableMessage;
+import dev.dcore.kernel.internal.membership.stable.StableMessages;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.wire;
 
-import dev.dcore.kernel.topic.TopicAnswer;
-import dev.dcore.kernel.topic.TopicBatch;
-import dev.dcore.kernel.topic.TopicCommand;
-import dev.dcore.kernel.topic.TopicQuestion;
-import dev.dcore.kernel.topic.TopicRecord;
-import dev.dcore.kernel.topic.TopicSubscriber;
+import dev.dcore.kernel.internal.store.topic.TopicAnswer;
+import dev.dcore.kernel.internal.store.topic.TopicBatch;
+import dev.dcore.kernel.internal.store.topic.TopicCommand;
+import dev.dcore.kernel.internal.store.topic.TopicQuestion;
+import dev.dcore.kernel.internal.store.topic.TopicRecord;
+import dev.dcore.kernel.internal.store.topic.TopicSubscriber;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,18 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.io.http.RequestRefused;
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.base.Connections;
-import dev.dcore.node.base.InheritedGrants;
-import dev.dcore.node.base.Response;
-import dev.dcore.node.base.Tokens;
+import dev.dcore.node.internal.base.Connections;
+import dev.dcore.node.internal.base.InheritedGrants;
+import dev.dcore.node.internal.base.Response;
+import dev.dcore.node.internal.base.Tokens;
+import dev.dcore.node.internal.base.Trust;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

@@ -2,14 +2,14 @@ package dev.dcore.node.admin;
 
 import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.HttpPort;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.base.Implementation;
-import dev.dcore.node.base.Tokens;
+import dev.dcore.node.internal.base.Implementation;
+import dev.dcore.node.internal.base.Tokens;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.NoSuchFileException;

@@ -1,12 +1,12 @@
 package dev.dcore.node.admin;
 
-import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.disk.PrivateFiles;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
-import dev.dcore.node.json.JsonLine;
+import dev.dcore.node.internal.base.json.JsonLine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,10 @@
 package dev.dcore.node.admin;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.base.ProofApi;
-import dev.dcore.node.base.Tokens;
+import dev.dcore.node.internal.base.ProofApi;
+import dev.dcore.node.internal.base.Tokens;
+import dev.dcore.node.internal.base.Trust;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,8 +2,8 @@ package dev.dcore.node.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.json.EncodedBytes;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.node.internal.base.json.EncodedBytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

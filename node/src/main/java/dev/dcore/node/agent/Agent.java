@@ -1,8 +1,8 @@
 package dev.dcore.node.agent;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.dns.DnsPort;
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.dns.DnsPort;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.Catalogue;
@@ -12,9 +12,9 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Routes;
-import dev.dcore.node.agent.listener.AdminListener;
-import dev.dcore.node.base.Release;
-import dev.dcore.node.monitoring.AgentMetrics;
+import dev.dcore.node.internal.base.Release;
+import dev.dcore.node.internal.base.listener.AdminListener;
+import dev.dcore.node.internal.base.metrics.AgentMetrics;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.dcore.node.agent;
 
-import dev.dcore.io.dns.DnsZone;
+import dev.dcore.io.internal.dns.DnsZone;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.cluster.Member;

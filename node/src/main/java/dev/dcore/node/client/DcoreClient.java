@@ -12,8 +12,8 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.Trust;
-import dev.dcore.node.base.Implementation;
+import dev.dcore.node.internal.base.Implementation;
+import dev.dcore.node.internal.base.Trust;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -127,7 +127,7 @@ public abstract class DcoreClient implements Dcore {
 
   /// Like [#locks], but in a separate session, which the caller must close. The session survives
   /// the loss of an agent if the store's leases are shared among the agents; see
-  /// [dev.dcore.kernel.coordinators.Guarantees.Leases].
+  /// [dev.dcore.kernel.store.Guarantees.Leases].
   ///
   /// @param name this program's name as others see it, which must be unique
   public abstract LinearizableStore coordination(String name) throws ClientFailed;

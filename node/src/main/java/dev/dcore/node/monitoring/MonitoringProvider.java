@@ -16,7 +16,7 @@ public interface MonitoringProvider {
     /// Updates the gauges.
     void refresh();
 
-    /// Registers the [Metric#HTTP_REQUESTS] timer for one combination of method, route and status.
+    /// Registers the `Metric.HTTP_REQUESTS` timer for one combination of method, route and status.
     Timer requests(String method, String route, int status);
 
     /// Stops recording like [#close], and also removes the meters from the registry.

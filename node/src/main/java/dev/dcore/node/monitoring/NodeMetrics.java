@@ -2,7 +2,7 @@ package dev.dcore.node.monitoring;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.node.Node;
-import dev.dcore.node.base.Implementation;
+import dev.dcore.node.internal.base.Implementation;
 import dev.dcore.node.monitoring.MonitoringProvider.Meters;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 /// new NodeMetrics(node).bindTo(registry);
 /// ```
 ///
-/// It registers every [Metric] except those of the admin API. Counters start at the time of
+/// It registers every `Metric` except those of the admin API. Counters start at the time of
 /// binding. Gauges are updated every ten seconds, and a last time when the node stops. Thread-safe.
 @Api
 public final class NodeMetrics implements MeterBinder, AutoCloseable {

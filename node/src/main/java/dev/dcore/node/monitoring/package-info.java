@@ -1,5 +1,4 @@
-/// Metrics, health checks and alert rules for a node. Start with [NodeMetrics]; [Metric] is the
-/// table of all metrics.
+/// A node's metrics for Micrometer: [NodeMetrics].
 ///
 /// Invariant: this package never changes the node that it observes.
 @NullMarked

@@ -13,7 +13,7 @@ import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.agent.Agent;
-import dev.dcore.node.json.JsonLine;
+import dev.dcore.node.internal.base.json.JsonLine;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;

@@ -10,7 +10,7 @@ import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.base.Tokens;
+import dev.dcore.node.internal.base.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

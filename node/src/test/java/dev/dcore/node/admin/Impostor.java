@@ -11,7 +11,7 @@ import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.io.http.RequestRefused;
-import dev.dcore.node.base.ProofApi;
+import dev.dcore.node.internal.base.ProofApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package dev.dcore.node.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.io.dns.DnsZone.Entry;
+import dev.dcore.io.internal.dns.DnsZone.Entry;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Awaited;
 import dev.dcore.node.LocalCluster;

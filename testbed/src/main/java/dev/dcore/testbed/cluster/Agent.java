@@ -1,16 +1,16 @@
 package dev.dcore.testbed.cluster;
 
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.store.GroupApi;
-import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.store.GroupApi;
+import dev.dcore.node.internal.store.GroupApi.GroupStatus;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.dcore.testbed.cluster;
 
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.endpoints.Events;
-import dev.dcore.node.endpoints.None;
-import dev.dcore.node.members.MembersApi;
-import dev.dcore.node.members.MembersApi.Change;
-import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.internal.endpoints.Caller;
+import dev.dcore.node.internal.endpoints.Events;
+import dev.dcore.node.internal.endpoints.None;
+import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.membership.MembersApi.Change;
+import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;

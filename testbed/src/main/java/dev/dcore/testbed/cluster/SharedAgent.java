@@ -1,12 +1,12 @@
 package dev.dcore.testbed.cluster;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.Trust;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.base.Trust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

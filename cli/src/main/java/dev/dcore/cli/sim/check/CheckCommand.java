@@ -9,7 +9,7 @@ import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.source.ProtocolFile;
 import dev.dcore.cli.sim.source.SourceFile;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.campaign.seeds.Progress;
 import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.Effort;

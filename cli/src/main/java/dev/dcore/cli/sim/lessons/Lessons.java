@@ -2,8 +2,8 @@ package dev.dcore.cli.sim.lessons;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.sim.source.SourceFile;
-import dev.dcore.kernel.base.TypedText;
-import dev.dcore.kernel.cluster.NaturalOrder;
+import dev.dcore.kernel.internal.base.TypedText;
+import dev.dcore.kernel.internal.membership.NaturalOrder;
 import dev.dcore.sim.campaign.runner.RunLimit;
 import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.runtime.ParallelSeeds;

@@ -7,7 +7,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.SimReport;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.scenario.RunResult;
 import java.io.IOException;

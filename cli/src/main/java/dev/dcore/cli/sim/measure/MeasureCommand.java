@@ -7,7 +7,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.sim.options.ClassPathOption;
 import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.ReportFile;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.dcore.cli.sim.measure;
 import dev.dcore.cli.command.Spelling;
 import dev.dcore.cli.sim.options.Values;
 import dev.dcore.cli.sim.options.Variables;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.costs.Costs;

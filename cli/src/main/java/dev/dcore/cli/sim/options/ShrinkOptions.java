@@ -6,7 +6,7 @@ import dev.dcore.cli.sim.reports.ReplayTest;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.campaign.runner.Shrunk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.sim.options;
 
-import dev.dcore.kernel.base.TypedSpan;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;

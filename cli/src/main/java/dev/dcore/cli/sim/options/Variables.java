@@ -1,6 +1,6 @@
 package dev.dcore.cli.sim.options;
 
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.sim.reports;
 
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.sim.campaign.runner.Findings;
 import dev.dcore.sim.campaign.runner.FindingsText;
 import dev.dcore.sim.scenario.RunResult;

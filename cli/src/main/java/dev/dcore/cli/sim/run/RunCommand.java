@@ -15,7 +15,7 @@ import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.cli.sim.source.ProtocolFile;
 import dev.dcore.cli.sim.source.SourceFile;
 import dev.dcore.cli.sim.source.StartedJars;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.runner.Campaign;
 import dev.dcore.sim.campaign.runner.Dialect;

@@ -2,7 +2,7 @@ package dev.dcore.cli.sim.scenarios;
 
 import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.ReplayTest;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.sim.campaign.runner.Dialect;
 import dev.dcore.sim.campaign.runner.Draws;
 import dev.dcore.sim.campaign.runner.Shrunk;

@@ -1,6 +1,6 @@
 package dev.dcore.cli.sim.scenarios;
 
-import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.internal.raft.Configuration;
 import dev.dcore.sim.aggregation.AggregateScenario;
 import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.consensus.RaftScenario;

@@ -2,8 +2,8 @@ package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.io.internal.disk.PrivateFiles;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Outlines;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.applications.SourceCompiler;
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.runtime.Preemption;
 import java.io.File;

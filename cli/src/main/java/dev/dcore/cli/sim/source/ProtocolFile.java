@@ -2,7 +2,7 @@ package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.applications.Protocols;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.campaign.runner.RunStopped;
 import dev.dcore.sim.campaign.runner.Target;

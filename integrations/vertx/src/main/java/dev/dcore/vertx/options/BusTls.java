@@ -1,7 +1,7 @@
 package dev.dcore.vertx.options;
 
-import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.disk.PrivateFiles;
+import dev.dcore.io.internal.platform.Platform;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.internal.VertxBootstrap;

@@ -7,7 +7,7 @@ import dev.dcore.kernel.annotations.Internal;
 /// @param periodNanos the interval between gossip rounds, which run only while rumors are queued
 /// @param fanout the number of members that each round sends to
 /// @param transmitMultiplier scales how often a rumor is sent. In a cluster of n members, each
-///   member sends it `transmitMultiplier * log10(n)` times. [RumorQueue.TransmitLimit] sets a lower
+///   member sends it `transmitMultiplier * log10(n)` times. `RumorQueue.TransmitLimit` sets a lower
 ///   bound on that count.
 @Internal
 public record GossipConfig(long periodNanos, int fanout, int transmitMultiplier) {

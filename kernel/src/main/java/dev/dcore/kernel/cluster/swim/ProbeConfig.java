@@ -2,7 +2,7 @@ package dev.dcore.kernel.cluster.swim;
 
 import dev.dcore.kernel.annotations.Internal;
 
-/// Settings of the [Prober], which pings members to detect failures.
+/// Settings of the `Prober`, which pings members to detect failures.
 ///
 /// @param periodNanos the protocol period (SWIM's T'). A node probes one member per period.
 /// @param timeoutNanos the timeout of the direct ping
@@ -10,7 +10,7 @@ import dev.dcore.kernel.annotations.Internal;
 ///   TCP before the probe fails
 /// @param relays the number of indirect pings (SWIM's k)
 /// @param stream whether to also ping over TCP, for networks that drop UDP
-/// @param scheduled whether members choose their targets by the shared [ProbeSchedule]. If false,
+/// @param scheduled whether members choose their targets by the shared `ProbeSchedule`. If false,
 ///   each member uses its own random order.
 /// @param hints whether a broken connection to a member triggers an immediate probe
 @Internal

@@ -3,7 +3,7 @@ package dev.dcore.kernel.cluster.swim;
 import dev.dcore.kernel.annotations.Internal;
 import java.time.Duration;
 
-/// Settings of the [Suspicion] timeout, after which a suspected member is declared dead. Several
+/// Settings of the `Suspicion` timeout, after which a suspected member is declared dead. Several
 /// come from Lifeguard, an extension of SWIM.
 ///
 /// @param multiplier the factor in the minimum timeout, which is `multiplier * log10(n)` protocol
@@ -76,13 +76,13 @@ public record SuspicionConfig(
   }
 
   /// Returns the minimum timeout.
-  long minNanos(int members, long periodNanos) {
+  public long minNanos(int members, long periodNanos) {
     double scale = Math.max(1.0, StrictMath.log10(Math.max(1, members)));
     return (long) (Math.max(minPeriods, multiplier * scale) * periodNanos);
   }
 
   /// Returns the number of accusers that can affect the timeout.
-  int accusersMax() {
+  public int accusersMax() {
     return confirmations + 1;
   }
 }

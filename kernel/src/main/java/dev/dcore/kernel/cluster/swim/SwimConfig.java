@@ -22,9 +22,9 @@ public record SwimConfig(
   public enum Awareness {
     /// Nothing, as in plain SWIM.
     NONE,
-    /// Lifeguard's local health awareness: a [LocalHealth] score, and negative acknowledgements.
+    /// Lifeguard's local health awareness: a `LocalHealth` score, and negative acknowledgements.
     LIFEGUARD,
-    /// Also runs the [PauseDetector] and the [GrayFailureDetector].
+    /// Also runs the `PauseDetector` and the `GrayFailureDetector`.
     FULL
   }
 
@@ -82,44 +82,44 @@ public record SwimConfig(
   }
 
   /// Returns the interval between a new member's reconciliations, until it has caught up.
-  long catchUpNanos() {
+  public long catchUpNanos() {
     return millis(500) / speedup;
   }
 
   /// Returns the interval between join attempts; the first attempts are faster.
-  long joinRetryNanos() {
+  public long joinRetryNanos() {
     return millis(1_000) / speedup;
   }
 
   /// Returns the longest time that a leaving node gossips its departure.
-  long leaveLingerNanos() {
+  public long leaveLingerNanos() {
     return millis(1_000) / speedup;
   }
 
-  /// Returns the interval between the follow-up pings of the [GrayFailureDetector].
-  long followUpNanos() {
+  /// Returns the interval between the follow-up pings of the `GrayFailureDetector`.
+  public long followUpNanos() {
     return millis(400) / speedup;
   }
 
-  /// Returns the highest [LocalHealth] score.
-  int healthScoreMax() {
+  /// Returns the highest `LocalHealth` score.
+  public int healthScoreMax() {
     return awareness == Awareness.NONE ? 0 : 7;
   }
 
   /// Returns whether a node that pings a target on another's behalf sends a negative
   /// acknowledgement if the target does not answer.
-  boolean nacks() {
+  public boolean nacks() {
     return awareness != Awareness.NONE;
   }
 
   /// Returns how late a timer must fire for the node to conclude that it was paused.
-  long stallNanos() {
+  public long stallNanos() {
     return awareness == Awareness.FULL ? millis(50) / speedup : Long.MAX_VALUE;
   }
 
   /// Returns how long a node must hear from no member before it considers itself isolated, and
   /// extends its suspicion timeouts.
-  long silenceNanos() {
+  public long silenceNanos() {
     return awareness == Awareness.FULL ? millis(1_500) / speedup : Long.MAX_VALUE;
   }
 

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.util.List;
 
 /// Describes one compaction: which segments (sorted files of an LSM tree) it merges, and how its

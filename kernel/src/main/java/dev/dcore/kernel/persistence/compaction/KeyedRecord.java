@@ -2,7 +2,7 @@ package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 
 /// One version of a key.
 ///
@@ -28,7 +28,10 @@ public record KeyedRecord(Key key, long sequence, long nanos, Kind kind, byte[] 
   }
 
   /// Returns whether this record supersedes all earlier versions of its key.
-  boolean supersedesOlder() {
+  ///
+  /// @hidden
+  @Internal
+  public boolean supersedesOlder() {
     return kind != Kind.PATCH;
   }
 

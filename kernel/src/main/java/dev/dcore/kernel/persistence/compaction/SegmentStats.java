@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 
 /// The statistics of a segment, which is one sorted file of an LSM tree. A [CompactionPolicy] bases
 /// its decisions on these statistics alone.

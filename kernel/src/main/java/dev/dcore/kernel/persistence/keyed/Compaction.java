@@ -2,7 +2,6 @@ package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.Key;
-import dev.dcore.kernel.persistence.compaction.KeyFold;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.compaction.Patching;
 import dev.dcore.kernel.persistence.compaction.SegmentStats;

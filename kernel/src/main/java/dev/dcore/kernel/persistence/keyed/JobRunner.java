@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.keyed;
 
-import dev.dcore.kernel.base.Effects;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.internal.base.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one [Job] at a time for a keyed log, with at most one file operation in flight. Each runner

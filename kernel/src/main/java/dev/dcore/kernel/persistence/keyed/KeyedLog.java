@@ -1,10 +1,10 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Effects;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.base.Protocol;
-import dev.dcore.kernel.persistence.SlotPairEffect;
+import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.Protocol;
+import dev.dcore.kernel.internal.storage.SlotPairEffect;
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.CompactionPolicy;

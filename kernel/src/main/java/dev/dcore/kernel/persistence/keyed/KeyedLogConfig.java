@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.compaction.Patching;
 import org.jspecify.annotations.Nullable;
 

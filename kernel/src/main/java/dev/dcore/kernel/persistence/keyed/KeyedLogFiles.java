@@ -1,8 +1,8 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Effects;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPolicy;

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import java.util.List;

@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The list of a keyed log's live segment files. It is replaced atomically through a
-/// [dev.dcore.kernel.persistence.SlotPair], which also adds a checksum. Field sizes are in bytes:
+/// [dev.dcore.kernel.internal.storage.SlotPair], which also adds a checksum. Field sizes are in
+/// bytes:
 ///
 /// ```text
 /// version:4 | log high:8 | log low:8 | next id:8 | through:8 | count:4 | segment…        big endian

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.persistence.keyed;
 
-import dev.dcore.kernel.base.Effects;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.persistence.SlotPair;
-import dev.dcore.kernel.persistence.SlotPairEffect;
-import dev.dcore.kernel.persistence.SlotPairInput;
+import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.storage.SlotPair;
+import dev.dcore.kernel.internal.storage.SlotPairEffect;
+import dev.dcore.kernel.internal.storage.SlotPairInput;
 import java.util.ArrayList;
 import java.util.List;
 

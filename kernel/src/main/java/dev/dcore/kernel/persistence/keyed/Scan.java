@@ -1,6 +1,5 @@
 package dev.dcore.kernel.persistence.keyed;
 
-import dev.dcore.kernel.persistence.compaction.KeyFold;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.compaction.Patching;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.keyed;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import java.util.Arrays;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.keyed;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.compaction.Key;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import java.nio.ByteBuffer;

@@ -1,7 +1,9 @@
 package dev.dcore.kernel.persistence.log;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.storage.LogSizes;
 
 /// The settings of a write-ahead log.
 ///
@@ -52,7 +54,10 @@ public record LogConfig(
 
   /// Returns the size of the largest possible batch. This can exceed `batchBytes`, because a single
   /// record may be larger than that.
-  int batchBytesMax() {
+  ///
+  /// @hidden
+  @Internal
+  public int batchBytesMax() {
     return batchBytesMax(batchBytes, recordBytesMax);
   }
 
@@ -63,7 +68,10 @@ public record LogConfig(
 
   /// Returns the size of the largest possible payload. When the log discards its oldest records, it
   /// writes an internal record, which may be larger than `recordBytesMax`.
-  int payloadBytesMax() {
+  ///
+  /// @hidden
+  @Internal
+  public int payloadBytesMax() {
     return payloadBytesMax(recordBytesMax);
   }
 

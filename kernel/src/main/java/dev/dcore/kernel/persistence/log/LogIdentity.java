@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.log;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.nio.charset.StandardCharsets;
 
 /// Identifies the log that a file belongs to, so that a file copied from another log is detected.
@@ -21,11 +21,11 @@ public record LogIdentity(long high, long low, String cluster) {
   }
 
   /// Returns the 64-bit digest of the id that each batch header carries.
-  long tag() {
+  public long tag() {
     return high ^ Long.rotateLeft(low, 1);
   }
 
-  String text() {
+  public String text() {
     return String.format("%016x%016x", high, low) + (cluster.isEmpty() ? "" : " of " + cluster);
   }
 }

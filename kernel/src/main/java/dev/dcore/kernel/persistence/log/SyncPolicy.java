@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.log;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.time.Duration;
 
 /// Determines when an append is acknowledged, and so how durable an acknowledged record is.

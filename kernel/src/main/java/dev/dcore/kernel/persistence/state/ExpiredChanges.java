@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.state.JournalSummary.Mark;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import java.util.ArrayList;

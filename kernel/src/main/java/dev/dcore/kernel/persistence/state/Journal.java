@@ -1,6 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.storage.JournalRule;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

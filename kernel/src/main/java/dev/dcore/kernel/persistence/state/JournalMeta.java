@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import java.util.Arrays;
 
 /// The metadata of a [Journal], which records the change history of all keys under one prefix. It

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.state.ChangePage.Changed;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import java.util.Arrays;

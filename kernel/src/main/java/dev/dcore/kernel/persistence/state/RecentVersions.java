@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.util.List;
 
 /// The changes of one log entry, which a [StateStore] applies atomically.

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

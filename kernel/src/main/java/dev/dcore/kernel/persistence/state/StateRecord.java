@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.util.Arrays;
 
 /// The format of one version of a key, as a value in the backend. [Entry] describes the fields.

@@ -2,8 +2,9 @@ package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.memory.MemoryBudget;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.limits.MemoryBudget;
+import dev.dcore.kernel.internal.storage.JournalRule;
 import dev.dcore.kernel.persistence.state.DueKeys.Due;
 import dev.dcore.kernel.persistence.state.RecentVersions.Replaced;
 import java.util.ArrayList;

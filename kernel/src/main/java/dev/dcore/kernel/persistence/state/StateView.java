@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The view can also read the state as of earlier positions. The oldest position that is retained
 /// is its [#horizon()]. A read before the horizon throws [Forgotten] instead of returning partial
-/// history. Keys that have the prefix of a [JournalRule] are called *journaled*. They have a longer
+/// history. Keys that have the prefix of a `JournalRule` are called *journaled*. They have a longer
 /// history, and so a horizon of their own.
 ///
 /// A view from [StateStore#latest] is valid until the store applies its next batch of writes. A

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.persistence.keyed.KeyFold;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /// An in-memory model of a keyed log. It executes compaction plans exactly as given and reports
 /// what readers would see.
-final class ModelLog {
+public final class ModelLog {
   private static final int RECORD_BYTES = 32;
 
   /// Reader positions are only sampled, because there is one for every record.
   private static final int READERS_MAX = 4;
 
   /// Applies patches by appending them to the base value.
-  static final Patching CONCATENATION =
+  public static final Patching CONCATENATION =
       (base, patches) -> {
         StringBuilder all = new StringBuilder(base == null ? "" : text(base));
         patches.forEach(patch -> all.append(text(patch)));
@@ -61,17 +62,17 @@ final class ModelLog {
   private Segment active = new Segment(1, 0);
   private long nextId = 2;
   private long lowWater;
-  long written;
-  long rewritten;
-  long read;
+  public long written;
+  public long rewritten;
+  public long read;
 
-  ModelLog(long segmentBytes, @Nullable Patching patching) {
+  public ModelLog(long segmentBytes, @Nullable Patching patching) {
     this.segmentBytes = segmentBytes;
     this.patching = patching;
     segments.add(active);
   }
 
-  void append(KeyedRecord record) {
+  public void append(KeyedRecord record) {
     keys.add(record.key());
     if (record.supersedesOlder()) {
       reportDead(record);
@@ -84,7 +85,7 @@ final class ModelLog {
     }
   }
 
-  void raiseLowWater(long to) {
+  public void raiseLowWater(long to) {
     lowWater = Math.max(lowWater, to);
   }
 
@@ -98,7 +99,7 @@ final class ModelLog {
     }
   }
 
-  List<SegmentStats> stats() {
+  public List<SegmentStats> stats() {
     return segments.stream()
         .filter(segment -> !segment.records.isEmpty())
         .map(segment -> statsOf(segment, segment == active))
@@ -106,7 +107,7 @@ final class ModelLog {
   }
 
   /// Returns the records above the low-water mark, in sequence order.
-  List<KeyedRecord> unread() {
+  public List<KeyedRecord> unread() {
     return segments.stream()
         .flatMap(segment -> segment.records.stream())
         .filter(record -> record.sequence() > lowWater)
@@ -116,7 +117,7 @@ final class ModelLog {
 
   /// Returns each key's value at a sample of the positions that can still be read. Like a real
   /// reader, it searches from the newest segment back to a full value or a tombstone.
-  List<String> states() {
+  public List<String> states() {
     List<KeyedRecord> unread = unread();
     Set<Long> readers = new TreeSet<>();
     readers.add(lowWater);
@@ -165,7 +166,7 @@ final class ModelLog {
   }
 
   /// Executes a plan in the same way as the real compactor.
-  void carryOut(CompactionPlan plan) {
+  public void carryOut(CompactionPlan plan) {
     List<Segment> inputs = byIds(plan.inputs());
     List<Segment> witnesses = byIds(plan.witnesses());
     List<Segment> others = new ArrayList<>(segments);
@@ -223,7 +224,7 @@ final class ModelLog {
     return outputs;
   }
 
-  void checkShape() {
+  public void checkShape() {
     List<SegmentStats> stats = stats();
     for (SegmentStats one : stats) {
       for (SegmentStats other : stats) {
@@ -268,7 +269,7 @@ final class ModelLog {
     return (long) RECORD_BYTES + record.key().bytes().length + record.value().length;
   }
 
-  static Key key(String name) {
+  public static Key key(String name) {
     return new Key(name.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -3,7 +3,8 @@ package dev.dcore.kernel.persistence.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.storage.JournalRule;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.aim;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.threads.Stacks;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.dcore.sim.aim;
 import static dev.dcore.sim.aim.AimedFault.Family.ABSENCE;
 import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
 
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.sim.aim.AimedFault.Family;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
 import dev.dcore.sim.monitoring.evidence.Evidence;

@@ -6,7 +6,7 @@ import static dev.dcore.sim.aim.AimedFault.Family.DELAY;
 import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
 import static dev.dcore.sim.aim.AimedFault.Family.STALL;
 
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.sim.aim.AimedFault.Family;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
 import java.time.Duration;

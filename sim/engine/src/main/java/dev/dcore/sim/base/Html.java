@@ -1,6 +1,6 @@
 package dev.dcore.sim.base;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 
 /// Keeps users' text from becoming markup, in HTML and SVG.
 public final class Html {

@@ -1,6 +1,6 @@
 package dev.dcore.sim.base;
 
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.base;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.costs;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.sim.costs.Usage.Resource;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.costs;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

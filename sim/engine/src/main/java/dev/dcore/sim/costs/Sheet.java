@@ -1,6 +1,6 @@
 package dev.dcore.sim.costs;
 
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.TypedText;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

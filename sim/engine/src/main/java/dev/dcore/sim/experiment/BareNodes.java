@@ -1,8 +1,8 @@
 package dev.dcore.sim.experiment;
 
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.kernel.runtime.IdentityFiles;
+import dev.dcore.kernel.internal.ports.Delivery;
+import dev.dcore.kernel.internal.ports.IdentityFiles;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.history;
 
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import java.util.Arrays;
 
 /// The set of operations that the [Search] has linearized (*placed*), as a bit set over their

@@ -1,8 +1,8 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
+import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
@@ -41,7 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// shut the node down, so that calls to its API fail.
 final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   private static final boolean HAS_PLATFORM =
-      Incarnation.class.getClassLoader().getResource("dev/dcore/io/platform/Platform.class")
+      Incarnation.class
+              .getClassLoader()
+              .getResource("dev/dcore/io/internal/platform/Platform.class")
           != null;
 
   /// The line of a stack trace that names an exception, or one of its causes.
@@ -60,7 +62,9 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   /// The output of these loggers is not reported, because the simulation's observers already
   /// receive the same events directly.
   private static final List<String> EVENT_LOGS =
-      List.of("dev.dcore.node.TraceLog", "dev.dcore.node.applications.FailureLog");
+      List.of(
+          "dev.dcore.node.internal.diagnostics.TraceLog",
+          "dev.dcore.node.internal.coordination.applications.FailureLog");
 
   private static final List<String> ERROR_WORDS =
       List.of("Exception", "Error", "ERROR", "SEVERE", "FATAL");

@@ -1,8 +1,8 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.sim.threads.SimThread;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.threads.Carrier;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.io.transport.Loop;
+import dev.dcore.io.internal.net.Loop;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RunOver;
 import dev.dcore.sim.threads.SimThread;

@@ -1,18 +1,18 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.io.platform.NodeDisk;
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.Tcp;
-import dev.dcore.io.transport.Loop;
-import dev.dcore.io.transport.NodeTransport;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.io.internal.net.NodeTransport;
+import dev.dcore.io.internal.platform.NodeDisk;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.io.internal.platform.Tcp;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.ports.Delivery;
+import dev.dcore.kernel.internal.ports.Outlet;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
-import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.kernel.runtime.Outlet;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.sockets.NodeTcp;

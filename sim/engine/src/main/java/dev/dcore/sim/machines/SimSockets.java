@@ -1,12 +1,12 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.io.transport.Encryption;
-import dev.dcore.io.transport.Loop;
-import dev.dcore.io.transport.NodeTransport;
-import dev.dcore.io.transport.Way;
+import dev.dcore.io.internal.net.Encryption;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.io.internal.net.NodeTransport;
+import dev.dcore.io.internal.net.Way;
+import dev.dcore.kernel.internal.wire.Transport;
+import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.Transport;
-import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.transport.Endpoint;
 import dev.dcore.sim.transport.SimNetwork;

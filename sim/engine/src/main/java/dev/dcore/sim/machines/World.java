@@ -1,10 +1,10 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.io.transport.Loop;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.kernel.base.TypedSpan;
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.kernel.internal.base.TypedSpan;
+import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.base.Ending;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.monitoring;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
 

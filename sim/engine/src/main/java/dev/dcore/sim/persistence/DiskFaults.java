@@ -1,7 +1,7 @@
 package dev.dcore.sim.persistence;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.time.Duration;
 
 /// The fault probabilities of a [SimDisk], per operation.

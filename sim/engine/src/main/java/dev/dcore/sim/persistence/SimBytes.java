@@ -1,6 +1,6 @@
 package dev.dcore.sim.persistence;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,16 +1,16 @@
 package dev.dcore.sim.picture;
 
-import dev.dcore.kernel.channels.Envelope;
-import dev.dcore.kernel.cluster.ClusterMessages;
-import dev.dcore.kernel.cluster.events.EventMessages;
-import dev.dcore.kernel.cluster.stable.StableMessages;
-import dev.dcore.kernel.cluster.swim.SwimMessages;
-import dev.dcore.kernel.consensus.RaftMessages;
-import dev.dcore.kernel.leaderless.DatagramMessage;
-import dev.dcore.kernel.messaging.RequestMessages;
-import dev.dcore.kernel.store.ClientMessages;
-import dev.dcore.kernel.transport.Frame;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.internal.membership.ClusterMessages;
+import dev.dcore.kernel.internal.membership.events.EventMessages;
+import dev.dcore.kernel.internal.membership.stable.StableMessages;
+import dev.dcore.kernel.internal.membership.swim.SwimMessages;
+import dev.dcore.kernel.internal.protocols.crdt.DatagramMessage;
+import dev.dcore.kernel.internal.raft.RaftMessages;
+import dev.dcore.kernel.internal.store.client.ClientMessages;
+import dev.dcore.kernel.internal.wire.Envelope;
+import dev.dcore.kernel.internal.wire.Frame;
+import dev.dcore.kernel.internal.wire.RequestMessages;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayList;
 import java.util.List;

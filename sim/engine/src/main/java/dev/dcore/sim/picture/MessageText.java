@@ -1,7 +1,7 @@
 package dev.dcore.sim.picture;
 
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.base.Openings;
 import java.lang.reflect.Method;

@@ -1,11 +1,11 @@
 package dev.dcore.sim.picture;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.consensus.RaftTrace;
-import dev.dcore.kernel.consensus.Role;
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
+import dev.dcore.kernel.internal.base.tracing.TraceText;
+import dev.dcore.kernel.internal.raft.RaftTrace;
+import dev.dcore.kernel.internal.raft.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.sim.explain.spans.Explanation;
 import dev.dcore.sim.explain.state.ServicesOfNodes;

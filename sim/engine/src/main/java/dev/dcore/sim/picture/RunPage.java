@@ -1,8 +1,8 @@
 package dev.dcore.sim.picture;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.check.Step;
 import dev.dcore.sim.explain.spans.Explanation;
 import dev.dcore.sim.explain.spans.ExplanationJson;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.picture;
 
-import dev.dcore.kernel.runtime.RuntimeInput;
+import dev.dcore.kernel.internal.ports.RuntimeInput;
+import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

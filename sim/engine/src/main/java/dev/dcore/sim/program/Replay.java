@@ -1,9 +1,9 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.kernel.internal.base.tracing.Remark;
+import dev.dcore.kernel.internal.base.tracing.TraceText;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.sim.machines.NodeLog;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;

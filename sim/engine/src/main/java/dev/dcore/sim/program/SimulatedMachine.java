@@ -1,7 +1,7 @@
 package dev.dcore.sim.program;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.ExecutableJar;
 import dev.dcore.sim.machines.ProcessMachine;

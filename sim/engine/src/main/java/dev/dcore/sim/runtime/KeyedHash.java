@@ -1,9 +1,9 @@
 package dev.dcore.sim.runtime;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Mix;
-import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Mix;
+import dev.dcore.kernel.internal.identity.Crypto;
 
 /// A fast stand-in for [Crypto] in simulations. Like real authenticated encryption, it detects
 /// wrong keys and modified data, but it offers no security.

@@ -1,8 +1,8 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.transport.MessageTable;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.campaign.seeds.Assumption;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.seeds.SeedRunner;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.ChoiceLog;
+import dev.dcore.kernel.internal.base.ChoiceLog;
 import dev.dcore.sim.base.Warnings;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.runtime;
 
-import dev.dcore.kernel.cluster.stable.Cut;
-import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.cluster.stable.ViewFactory;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.cluster.Cut;
+import dev.dcore.kernel.cluster.StableView;
+import dev.dcore.kernel.internal.membership.stable.ViewFactory;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.runtime.Alarm;
+import dev.dcore.kernel.internal.ports.Alarm;
 import dev.dcore.sim.time.Event;
 import dev.dcore.sim.time.EventQueue;
 

@@ -1,8 +1,8 @@
 package dev.dcore.sim.script;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.identity.Tag;
+import dev.dcore.kernel.internal.membership.MemberName;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

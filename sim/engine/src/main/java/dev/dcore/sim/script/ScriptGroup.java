@@ -2,7 +2,7 @@ package dev.dcore.sim.script;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.internal.ports.GroupConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.dcore.sim.script;
 
-import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.cluster.swim.Evidence;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.base.TypedSpan;
+import dev.dcore.kernel.internal.membership.swim.Evidence;
+import dev.dcore.kernel.internal.ports.Delivery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

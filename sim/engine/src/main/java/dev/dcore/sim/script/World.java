@@ -2,8 +2,8 @@ package dev.dcore.sim.script;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.Delivery;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.service;
 
-import dev.dcore.kernel.cluster.swim.Swim;
-import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.internal.membership.swim.Swim;
+import dev.dcore.kernel.internal.ports.NodeConfig;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;

@@ -1,13 +1,13 @@
 package dev.dcore.sim.service;
 
-import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.internal.store.Operation;
+import dev.dcore.kernel.internal.store.ReplicatedEntry;
+import dev.dcore.kernel.internal.store.ReplicatedState;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.Applied;
-import dev.dcore.kernel.store.Operation;
-import dev.dcore.kernel.store.ReplicatedEntry;
-import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.service;
 
+import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,21 +1,21 @@
 package dev.dcore.sim.service;
 
-import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.DurableValue;
 import dev.dcore.kernel.service.Handler;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Receiver;
 import dev.dcore.kernel.service.Service;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.sockets;
 
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.sockets;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.Tcp;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.io.internal.platform.Tcp;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.sockets;
 
-import dev.dcore.io.retry.Uninterruptibly;
-import dev.dcore.io.transport.Loop;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.io.internal.retry.Uninterruptibly;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.sockets;
 
-import dev.dcore.io.platform.Tcp;
+import dev.dcore.io.internal.platform.Tcp;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.time;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the events of the next two seconds, which are nearly all events of an [EventQueue]. It is

@@ -1,7 +1,7 @@
 package dev.dcore.sim.transport;
 
+import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.sim.time.Event;
 
 /// A datagram in flight on the [SimNetwork]. The event runs when it arrives.

@@ -1,8 +1,8 @@
 package dev.dcore.sim.transport;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.TransportEvent;
 
 /// A listener at an address of the simulated network. It represents one process from its start
 /// until it stops.

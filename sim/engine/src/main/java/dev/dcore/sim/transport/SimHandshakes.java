@@ -1,6 +1,6 @@
 package dev.dcore.sim.transport;
 
-import dev.dcore.kernel.overload.Handshakes;
+import dev.dcore.kernel.internal.base.limits.Handshakes;
 import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.transport;
 
-import dev.dcore.kernel.overload.Handshakes;
+import dev.dcore.kernel.internal.base.limits.Handshakes;
+import dev.dcore.kernel.internal.wire.Transport;
+import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.transport.Transport;
-import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.sim.time.EventQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package dev.dcore.sim.contracts;
 
 import dev.dcore.kernel.contracts.AlarmContract;
 import dev.dcore.kernel.contracts.AlarmHarness;
-import dev.dcore.kernel.runtime.Alarm;
+import dev.dcore.kernel.internal.ports.Alarm;
 import dev.dcore.sim.runtime.SimAlarm;
 import dev.dcore.sim.runtime.SimClock;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.program.Simulated;

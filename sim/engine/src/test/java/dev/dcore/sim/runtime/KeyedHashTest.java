@@ -1,7 +1,7 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.contracts.CryptoContract;
-import dev.dcore.kernel.identity.Crypto;
+import dev.dcore.kernel.internal.identity.Crypto;
 
 class KeyedHashTest extends CryptoContract {
   @Override

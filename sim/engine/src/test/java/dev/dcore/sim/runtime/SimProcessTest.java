@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.cluster.swim.SwimTrace;
+import dev.dcore.kernel.internal.membership.swim.SwimTrace;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.RuntimeTrace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.internal.store.KvMessages;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.StateHistory;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateHistory;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.Tcp;
-import dev.dcore.io.transport.Loop;
-import dev.dcore.kernel.base.Choices;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.io.internal.platform.Tcp;
+import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.time.EventQueue;
 import dev.dcore.sim.transport.LinkProfile;
 import dev.dcore.sim.transport.SimNetwork;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.contracts.TestFrames;
 import dev.dcore.kernel.contracts.TransportEndpoint;
-import dev.dcore.kernel.transport.TransportEvent.DatagramReceived;
-import dev.dcore.kernel.transport.TransportEvent.StreamClosed;
+import dev.dcore.kernel.internal.wire.TransportEvent.DatagramReceived;
+import dev.dcore.kernel.internal.wire.TransportEvent.StreamClosed;
 import dev.dcore.sim.contracts.VirtualNetwork;
 import java.time.Duration;
 import java.util.BitSet;

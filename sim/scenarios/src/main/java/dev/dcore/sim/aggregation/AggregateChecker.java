@@ -1,11 +1,11 @@
 package dev.dcore.sim.aggregation;
 
-import dev.dcore.kernel.aggregation.Aggregation;
-import dev.dcore.kernel.aggregation.Series;
-import dev.dcore.kernel.aggregation.Summary;
-import dev.dcore.kernel.aggregation.Table;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.topology.Zone;
+import dev.dcore.kernel.internal.membership.topology.Zone;
+import dev.dcore.kernel.internal.protocols.aggregation.Aggregation;
+import dev.dcore.kernel.internal.protocols.aggregation.Series;
+import dev.dcore.kernel.internal.protocols.aggregation.Summary;
+import dev.dcore.kernel.internal.protocols.aggregation.Table;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.ArrayList;

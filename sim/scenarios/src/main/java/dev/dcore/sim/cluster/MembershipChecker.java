@@ -1,17 +1,17 @@
 package dev.dcore.sim.cluster;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.cluster.swim.SwimTrace;
-import dev.dcore.kernel.identity.IdTable;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.identity.IdTable;
+import dev.dcore.kernel.internal.membership.swim.SwimTrace;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

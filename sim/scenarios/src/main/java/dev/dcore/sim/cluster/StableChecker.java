@@ -2,11 +2,11 @@ package dev.dcore.sim.cluster;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.stable.StableMember;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableMember;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

@@ -1,10 +1,10 @@
 package dev.dcore.sim.cluster;
 
-import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.ReplicatedState;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.store.Applied;
-import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UnknownCommand;
 import java.util.ArrayList;

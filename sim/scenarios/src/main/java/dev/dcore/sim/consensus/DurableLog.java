@@ -1,8 +1,8 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.consensus.Boundary;
-import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.internal.raft.Boundary;
+import dev.dcore.kernel.internal.raft.Configuration;
+import dev.dcore.kernel.internal.raft.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

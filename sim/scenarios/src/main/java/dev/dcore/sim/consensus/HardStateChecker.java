@@ -2,17 +2,17 @@ package dev.dcore.sim.consensus;
 
 import static dev.dcore.sim.consensus.RaftScenario.name;
 
-import dev.dcore.kernel.base.Abilities;
-import dev.dcore.kernel.consensus.Ballot;
-import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.RaftMessage;
-import dev.dcore.kernel.consensus.RaftMessages;
-import dev.dcore.kernel.consensus.RaftTrace;
-import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.base.Abilities;
+import dev.dcore.kernel.internal.raft.Ballot;
+import dev.dcore.kernel.internal.raft.Configuration;
+import dev.dcore.kernel.internal.raft.RaftMessage;
+import dev.dcore.kernel.internal.raft.RaftMessages;
+import dev.dcore.kernel.internal.raft.RaftTrace;
+import dev.dcore.kernel.internal.raft.Role;
+import dev.dcore.kernel.internal.wire.Frame;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.transport.Frame;
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,14 +1,14 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.internal.store.KvMessages;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.sim.history.KeyValueModel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

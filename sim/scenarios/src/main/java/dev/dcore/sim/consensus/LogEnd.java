@@ -7,7 +7,7 @@ import java.util.Map;
 /// Corrupts the last batch of a write-ahead log, if no later header marks that batch as synced.
 /// Recovery then cannot tell the damage from a torn write, and drops entries that the node may have
 /// acknowledged. The offsets follow `SegmentHeader`, `BatchHeader` and `RecordFormat` of
-/// `kernel.persistence.log`.
+/// `kernel.internal.storage.log`.
 final class LogEnd {
   private static final int SEGMENT_MAGIC = 0x44435753;
   private static final int SEGMENT_HEADER_BYTES = 512;

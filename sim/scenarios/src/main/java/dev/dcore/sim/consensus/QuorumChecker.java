@@ -2,11 +2,11 @@ package dev.dcore.sim.consensus;
 
 import static dev.dcore.sim.consensus.RaftScenario.name;
 
-import dev.dcore.kernel.consensus.Boundary;
-import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.raft.Boundary;
+import dev.dcore.kernel.internal.raft.Configuration;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;

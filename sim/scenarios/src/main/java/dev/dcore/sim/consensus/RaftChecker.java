@@ -1,11 +1,11 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.RaftTrace;
-import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.RaftTrace;
+import dev.dcore.kernel.internal.raft.Role;
+import dev.dcore.kernel.internal.replica.GroupTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.internal.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.ports.GroupRequest;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;

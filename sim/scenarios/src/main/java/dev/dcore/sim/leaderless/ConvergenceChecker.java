@@ -2,11 +2,11 @@ package dev.dcore.sim.leaderless;
 
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.Dot;
-import dev.dcore.kernel.leaderless.Change;
-import dev.dcore.kernel.leaderless.Entry;
-import dev.dcore.kernel.leaderless.ObjectId;
-import dev.dcore.kernel.leaderless.Questions;
-import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.internal.protocols.crdt.Change;
+import dev.dcore.kernel.internal.protocols.crdt.Entry;
+import dev.dcore.kernel.internal.protocols.crdt.ObjectId;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Status;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_WRITES;
 import static dev.dcore.sim.crdt.SessionGuarantee.READ_YOUR_WRITES;
 
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.internal.protocols.crdt.Questions.Answer;
 import dev.dcore.sim.crdt.ReplicaHistory;
 import dev.dcore.sim.crdt.Session;
 import dev.dcore.sim.crdt.Update;

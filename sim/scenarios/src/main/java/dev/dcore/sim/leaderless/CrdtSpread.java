@@ -1,15 +1,15 @@
 package dev.dcore.sim.leaderless;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.leaderless.Change;
-import dev.dcore.kernel.leaderless.Leaderless;
-import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.leaderless.Questions;
-import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.protocols.crdt.Change;
+import dev.dcore.kernel.internal.protocols.crdt.Leaderless;
+import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Status;
+import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.measure.MeasuredCluster;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

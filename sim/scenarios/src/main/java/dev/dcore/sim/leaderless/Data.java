@@ -2,12 +2,12 @@ package dev.dcore.sim.leaderless;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.Dot;
-import dev.dcore.kernel.leaderless.Entry;
-import dev.dcore.kernel.leaderless.Kind;
-import dev.dcore.kernel.leaderless.ObjectId;
-import dev.dcore.kernel.leaderless.Sibling;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.protocols.crdt.Entry;
+import dev.dcore.kernel.internal.protocols.crdt.Kind;
+import dev.dcore.kernel.internal.protocols.crdt.ObjectId;
+import dev.dcore.kernel.internal.protocols.crdt.Sibling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

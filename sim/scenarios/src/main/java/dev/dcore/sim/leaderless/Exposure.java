@@ -1,6 +1,6 @@
 package dev.dcore.sim.leaderless;
 
-import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.internal.protocols.crdt.Status;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,12 +3,12 @@ package dev.dcore.sim.leaderless;
 import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_READS;
 
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.leaderless.Entry;
-import dev.dcore.kernel.leaderless.ObjectId;
-import dev.dcore.kernel.leaderless.Questions;
-import dev.dcore.kernel.leaderless.Questions.Answer;
-import dev.dcore.kernel.leaderless.Questions.Page;
-import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.internal.protocols.crdt.Entry;
+import dev.dcore.kernel.internal.protocols.crdt.ObjectId;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Questions.Answer;
+import dev.dcore.kernel.internal.protocols.crdt.Questions.Page;
+import dev.dcore.kernel.internal.protocols.crdt.Status;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.sim.crdt.ReplicaHistory;
 import dev.dcore.sim.crdt.Session;

@@ -1,11 +1,11 @@
 package dev.dcore.sim.measure;
 
-import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.base.Mix;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.overload;
 
-import dev.dcore.kernel.consensus.RaftTrace;
+import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;

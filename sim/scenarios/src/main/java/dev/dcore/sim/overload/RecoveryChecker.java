@@ -2,10 +2,10 @@ package dev.dcore.sim.overload;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.consensus.RaftTrace;
-import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.internal.ports.Delivery;
+import dev.dcore.kernel.internal.raft.RaftTrace;
+import dev.dcore.kernel.internal.raft.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,18 +1,18 @@
 package dev.dcore.sim.product;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdRequest;
-import dev.dcore.kernel.etcd.EtcdRequest.Compare;
-import dev.dcore.kernel.etcd.EtcdRequest.Op;
-import dev.dcore.kernel.etcd.EtcdResponse;
-import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Compare;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
+import dev.dcore.kernel.internal.store.etcd.KeyValue;
 import dev.dcore.node.ApplicationRun;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package dev.dcore.sim.product;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dcore.kernel.etcd.EtcdRequest;
-import dev.dcore.kernel.etcd.EtcdResponse;
-import dev.dcore.kernel.etcd.KeyValue;
-import dev.dcore.kernel.etcd.WatchEvent;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
+import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
+import dev.dcore.kernel.internal.store.etcd.KeyValue;
+import dev.dcore.kernel.internal.store.etcd.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.dcore.sim.product;
 
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
-import dev.dcore.kernel.etcd.WatchEvent;
-import dev.dcore.kernel.etcd.WatchRequest.Create;
-import dev.dcore.kernel.etcd.WatchResponse;
+import dev.dcore.kernel.internal.store.etcd.WatchEvent;
+import dev.dcore.kernel.internal.store.etcd.WatchRequest.Create;
+import dev.dcore.kernel.internal.store.etcd.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,17 +1,17 @@
 package dev.dcore.sim.product;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdRequest;
-import dev.dcore.kernel.etcd.WatchEvent;
-import dev.dcore.kernel.etcd.WatchRequest;
-import dev.dcore.kernel.etcd.WatchRequest.Create;
-import dev.dcore.kernel.etcd.WatchResponse;
-import dev.dcore.node.etcd.EtcdService;
-import dev.dcore.node.etcd.EtcdWatchStream;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
+import dev.dcore.kernel.internal.store.etcd.WatchEvent;
+import dev.dcore.kernel.internal.store.etcd.WatchRequest;
+import dev.dcore.kernel.internal.store.etcd.WatchRequest.Create;
+import dev.dcore.kernel.internal.store.etcd.WatchResponse;
+import dev.dcore.node.internal.etcd.EtcdService;
+import dev.dcore.node.internal.etcd.EtcdWatchStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

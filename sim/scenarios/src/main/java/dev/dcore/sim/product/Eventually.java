@@ -1,6 +1,6 @@
 package dev.dcore.sim.product;
 
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.sim.program.Simulated;
 import java.io.IOException;

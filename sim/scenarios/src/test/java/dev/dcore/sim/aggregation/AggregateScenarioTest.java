@@ -3,10 +3,10 @@ package dev.dcore.sim.aggregation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.aggregation.Aggregation;
-import dev.dcore.kernel.aggregation.Series;
-import dev.dcore.kernel.aggregation.Summary;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
+import dev.dcore.kernel.internal.protocols.aggregation.Aggregation;
+import dev.dcore.kernel.internal.protocols.aggregation.Series;
+import dev.dcore.kernel.internal.protocols.aggregation.Summary;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.measure.MeasuredCluster;
 import dev.dcore.sim.runtime.RunChoices;

@@ -2,11 +2,11 @@ package dev.dcore.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Mix;
-import dev.dcore.kernel.cluster.topology.Coordinate;
-import dev.dcore.kernel.cluster.topology.PeerReport;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.base.Mix;
+import dev.dcore.kernel.internal.membership.topology.Coordinate;
+import dev.dcore.kernel.internal.membership.topology.PeerReport;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;

@@ -3,12 +3,12 @@ package dev.dcore.sim.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
-import dev.dcore.kernel.identity.ClusterIds;
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.internal.identity.ClusterIds;
+import dev.dcore.kernel.internal.membership.swim.Swim;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.NodeConfig;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

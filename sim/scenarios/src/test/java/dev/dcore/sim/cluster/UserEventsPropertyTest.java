@@ -3,9 +3,9 @@ package dev.dcore.sim.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.cluster.events.UserEvent;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.membership.events.UserEvent;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;

@@ -1,11 +1,11 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.store.ClientMessage;
-import dev.dcore.kernel.store.ClientMessages;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.store.client.ClientMessage;
+import dev.dcore.kernel.internal.store.client.ClientMessages;
+import dev.dcore.kernel.internal.wire.Frame;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.store.KvOp;
-import dev.dcore.kernel.transport.Frame;
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.transport.NetworkTap;
 import java.util.ArrayList;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupRequest;
-import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.ports.GroupRequest;
+import dev.dcore.kernel.internal.store.ClientReply;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;

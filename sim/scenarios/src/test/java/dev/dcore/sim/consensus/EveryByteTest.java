@@ -5,11 +5,11 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.testing.Soak;

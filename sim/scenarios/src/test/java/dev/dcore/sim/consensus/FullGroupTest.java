@@ -2,10 +2,10 @@ package dev.dcore.sim.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
 import java.nio.charset.StandardCharsets;

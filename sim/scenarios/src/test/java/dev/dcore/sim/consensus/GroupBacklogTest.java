@@ -3,9 +3,9 @@ package dev.dcore.sim.consensus;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.persistence.SlotPair;
-import dev.dcore.kernel.replica.BallotSlots;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.runtime.GroupRequest;
-import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.ports.GroupRequest;
+import dev.dcore.kernel.internal.ports.NodeConfig;
+import dev.dcore.kernel.internal.replica.BallotSlots;
+import dev.dcore.kernel.internal.storage.SlotPair;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.Arrays;

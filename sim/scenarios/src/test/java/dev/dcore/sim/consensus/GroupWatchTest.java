@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.runtime.GroupRequest;
-import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.internal.ports.GroupRequest;
+import dev.dcore.kernel.internal.store.ClientReply;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvMutation;

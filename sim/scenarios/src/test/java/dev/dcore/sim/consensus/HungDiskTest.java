@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.consensus.RaftConfig;
+import dev.dcore.kernel.internal.raft.RaftConfig;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;

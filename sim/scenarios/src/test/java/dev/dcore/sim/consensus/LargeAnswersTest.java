@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.Delivery;
+import dev.dcore.kernel.internal.store.KvMessages;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;

@@ -1,11 +1,11 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.store.ClientReply;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.ReplicatedState;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.store.ClientReply;
-import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.RaftTrace;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;

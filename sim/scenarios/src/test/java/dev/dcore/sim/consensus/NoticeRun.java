@@ -1,16 +1,16 @@
 package dev.dcore.sim.consensus;
 
-import dev.dcore.kernel.consensus.RaftConfig;
-import dev.dcore.kernel.consensus.RaftMessage;
-import dev.dcore.kernel.consensus.RaftMessages;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.raft.RaftConfig;
+import dev.dcore.kernel.internal.raft.RaftMessage;
+import dev.dcore.kernel.internal.raft.RaftMessages;
+import dev.dcore.kernel.internal.replica.GroupTrace;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.wire.Frame;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.replica.GroupTrace;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
-import dev.dcore.kernel.transport.Frame;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

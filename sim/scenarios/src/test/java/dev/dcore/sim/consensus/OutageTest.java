@@ -2,8 +2,8 @@ package dev.dcore.sim.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.sim.runtime.SimProcess;

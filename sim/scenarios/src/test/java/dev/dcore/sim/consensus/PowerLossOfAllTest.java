@@ -3,10 +3,10 @@ package dev.dcore.sim.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.store.ReplicatedState;
-import dev.dcore.kernel.store.SessionLimits;
+import dev.dcore.kernel.internal.store.ReplicatedState;
+import dev.dcore.kernel.internal.store.SessionLimits;
 import dev.dcore.sim.history.KeyValueModel;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;

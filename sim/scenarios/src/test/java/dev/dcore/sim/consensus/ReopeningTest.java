@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.runtime.GroupRequest;
-import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.ports.GroupRequest;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;

@@ -2,10 +2,10 @@ package dev.dcore.sim.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.consensus.RaftConfig;
-import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.raft.RaftConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.costs.Costs;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.dcore.kernel.configuration.Change;
-import dev.dcore.kernel.configuration.ConfigurationKeys;
-import dev.dcore.kernel.configuration.KeyState;
-import dev.dcore.kernel.configuration.Verdict;
+import dev.dcore.kernel.internal.recipes.configuration.ConfigurationKeys;
+import dev.dcore.kernel.internal.recipes.configuration.KeyState;
+import dev.dcore.kernel.internal.recipes.configuration.Verdict;
+import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.store.SettingChange;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +58,7 @@ final class ConfigurationChecker {
 
   private final List<Attempt> attempts = new ArrayList<>();
   private final SortedMap<String, KeyState> states = new TreeMap<>();
-  private final SortedMap<String, SortedMap<Long, Change>> past = new TreeMap<>();
+  private final SortedMap<String, SortedMap<Long, SettingChange>> past = new TreeMap<>();
 
   /// Values, indexed by key and change number.
   private final SortedMap<String, String> values = new TreeMap<>();
@@ -78,7 +78,7 @@ final class ConfigurationChecker {
 
   /// The value of a key, or 0.
   int value(String key) {
-    Change current = states.getOrDefault(key, KeyState.NONE).current();
+    SettingChange current = states.getOrDefault(key, KeyState.NONE).current();
     return current.hasValue() ? Integer.parseInt(current.by()) : 0;
   }
 
@@ -116,7 +116,7 @@ final class ConfigurationChecker {
       if (gone) {
         all.remove(key.number());
       } else {
-        all.put(key.number(), read(Change.CODEC, item));
+        all.put(key.number(), read(SettingChange.CODEC, item));
       }
     } else if (gone) {
       (key.isValue() ? values : judges).remove(id(key));
@@ -143,7 +143,7 @@ final class ConfigurationChecker {
     if (next.decided() != before.decided() && next.decided() != before.decided() + 1) {
       fail(key + " has change " + next.decided() + " after " + before.decided());
     }
-    Change current = next.current();
+    SettingChange current = next.current();
     if (current.equals(before.current())) {
       return;
     }
@@ -174,7 +174,7 @@ final class ConfigurationChecker {
   }
 
   private void checkHistory(String key, KeyState state) {
-    SortedMap<Long, Change> changes = past.getOrDefault(key, new TreeMap<>());
+    SortedMap<Long, SettingChange> changes = past.getOrDefault(key, new TreeMap<>());
     for (long number = Math.max(1, state.decided() - 19); number <= state.decided(); number++) {
       checkPast(key, changes.get(number), number);
     }
@@ -186,7 +186,7 @@ final class ConfigurationChecker {
     }
   }
 
-  private void checkPast(String key, Change change, long number) {
+  private void checkPast(String key, SettingChange change, long number) {
     if (change == null
         || (change.hasValue() && !change.by().equals(values.get(key + " " + number)))) {
       fail("change " + number + " of " + key + " is not in the history with its value: " + change);

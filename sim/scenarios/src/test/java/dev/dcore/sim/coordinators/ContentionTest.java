@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.io.coordinators.MemoryStore;
-import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.io.internal.coordinators.MemoryStore;
+import dev.dcore.kernel.internal.recipes.locks.Duty;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.sim.coordinators.ContentionScenario.Settings;

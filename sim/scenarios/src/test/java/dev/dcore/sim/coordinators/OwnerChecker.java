@@ -1,12 +1,12 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.kernel.identity.Tag;
+import dev.dcore.kernel.internal.recipes.resources.Inventory;
+import dev.dcore.kernel.internal.recipes.resources.Inventory.Kept;
+import dev.dcore.kernel.internal.recipes.resources.Resource;
+import dev.dcore.kernel.internal.recipes.resources.ResourceDuty;
+import dev.dcore.kernel.internal.recipes.resources.ResourceKeys;
 import dev.dcore.kernel.resources.Host;
-import dev.dcore.kernel.resources.Inventory;
-import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.resources.Resource;
-import dev.dcore.kernel.resources.ResourceDuty;
-import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.node.OwnedResource;
 import java.util.ArrayList;

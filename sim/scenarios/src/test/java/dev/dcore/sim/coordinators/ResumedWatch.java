@@ -1,12 +1,12 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.base.EffectQueue;
-import dev.dcore.kernel.coordinators.WatchResume;
-import dev.dcore.kernel.coordinators.WatchResume.Effect;
-import dev.dcore.kernel.coordinators.WatchResume.Input;
+import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.internal.recipes.locks.WatchResume;
+import dev.dcore.kernel.internal.recipes.locks.WatchResume.Effect;
+import dev.dcore.kernel.internal.recipes.locks.WatchResume.Input;
+import dev.dcore.kernel.internal.store.watch.WatchLimits;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvWatch;
-import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.sim.time.EventQueue;
 import java.util.List;

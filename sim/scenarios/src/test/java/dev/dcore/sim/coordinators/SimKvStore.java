@@ -1,9 +1,9 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.transport.Loop;
-import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.io.internal.net.Loop;
+import dev.dcore.io.internal.platform.Platform;
+import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.coordinators.MemoryKeys;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.recipes.locks.MemoryKeys;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEvent;

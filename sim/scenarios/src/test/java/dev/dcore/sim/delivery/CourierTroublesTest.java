@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.delivery.Courier;
-import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.membership.former.Fate;
+import dev.dcore.kernel.internal.protocols.channels.Courier;
+import dev.dcore.kernel.internal.protocols.channels.Item;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.service.DurableKeys;

@@ -1,12 +1,12 @@
 package dev.dcore.sim.delivery;
 
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.delivery.Courier;
-import dev.dcore.kernel.delivery.DeadLetter;
-import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.protocols.channels.Courier;
+import dev.dcore.kernel.internal.protocols.channels.Item;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.service.DeadLetter;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;

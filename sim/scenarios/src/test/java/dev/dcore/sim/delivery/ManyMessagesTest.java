@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.delivery.Courier;
-import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.protocols.channels.Courier;
+import dev.dcore.kernel.internal.protocols.channels.Item;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;

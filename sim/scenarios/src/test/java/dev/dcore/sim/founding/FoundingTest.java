@@ -3,13 +3,13 @@ package dev.dcore.sim.founding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.cluster.swim.Swim;
-import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.membership.swim.Swim;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.NodeConfig;
+import dev.dcore.kernel.internal.replica.bootstrap.Founding;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.service.Handler;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;

@@ -3,12 +3,12 @@ package dev.dcore.sim.founding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.internal.ports.Command;
+import dev.dcore.kernel.internal.ports.Delivery;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.replica.bootstrap.Founding;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;

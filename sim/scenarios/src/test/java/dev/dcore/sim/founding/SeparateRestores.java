@@ -3,8 +3,8 @@ package dev.dcore.sim.founding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.internal.replica.GroupTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.leaderless.Change;
-import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.leaderless.Questions;
-import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.internal.protocols.crdt.Change;
+import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Status;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
 import java.util.List;

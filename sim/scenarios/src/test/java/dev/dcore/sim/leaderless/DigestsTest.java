@@ -3,9 +3,9 @@ package dev.dcore.sim.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.messaging.RequestMessages;
-import dev.dcore.kernel.transport.Frame;
+import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
+import dev.dcore.kernel.internal.wire.Frame;
+import dev.dcore.kernel.internal.wire.RequestMessages;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.transport.Firewall;
 import dev.dcore.sim.transport.NetworkTap;

@@ -3,8 +3,8 @@ package dev.dcore.sim.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
-import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.letters.Letter;
-import dev.dcore.kernel.letters.Messenger;
-import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.internal.protocols.rpc.Letter;
+import dev.dcore.kernel.internal.protocols.rpc.Messenger;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.letters.Letter;
-import dev.dcore.kernel.letters.Messenger;
-import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.messaging.RequestMessage;
+import dev.dcore.kernel.internal.protocols.rpc.Letter;
+import dev.dcore.kernel.internal.protocols.rpc.Messenger;
+import dev.dcore.kernel.internal.wire.RequestMessage;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;

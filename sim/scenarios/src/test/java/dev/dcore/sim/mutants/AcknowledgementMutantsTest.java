@@ -4,7 +4,8 @@ import java.util.List;
 
 /// Mutants that let a subscriber's transaction take effect twice.
 class AcknowledgementMutantsTest extends ScenarioMutantsTest {
-  private static final String STATE = "kernel/src/main/java/dev/dcore/kernel/topic/TopicState.java";
+  private static final String STATE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/store/topic/TopicState.java";
 
   static final List<Mutant> MUTANTS =
       List.of(

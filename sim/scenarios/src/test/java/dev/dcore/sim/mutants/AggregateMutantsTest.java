@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class AggregateMutantsTest {
-  private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/aggregation/";
+  private static final String PACKAGE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/protocols/aggregation/";
 
   private static final List<Mutant> MUTANTS =
       List.of(

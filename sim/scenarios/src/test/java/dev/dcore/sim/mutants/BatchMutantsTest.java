@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class BatchMutantsTest {
-  private static final String OUTBOX = "kernel/src/main/java/dev/dcore/kernel/node/CallOutbox.java";
+  private static final String OUTBOX =
+      "kernel/src/main/java/dev/dcore/kernel/internal/node/CallOutbox.java";
 
   private static final List<Mutant> MUTANTS =
       List.of(

@@ -15,7 +15,7 @@ class CallOrderMutantsTest extends ScenarioMutantsTest {
               2),
           new Mutant(
               "loop-waits-for-a-check-of-rights",
-              "node/src/main/java/dev/dcore/node/remote/StoreCalls.java",
+              "node/src/main/java/dev/dcore/node/internal/remote/StoreCalls.java",
               "return replicated ? new StoreCalls(store, scheduler, false) : null;",
               "return replicated ? this : null;",
               1));

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("soak")
 class ConfigurationMutantsTest {
   private static final String KEY =
-      "kernel/src/main/java/dev/dcore/kernel/configuration/ConfigurationKey.java";
+      "kernel/src/main/java/dev/dcore/kernel/internal/recipes/configuration/ConfigurationKey.java";
 
   private static final List<Mutant> MUTANTS =
       List.of(

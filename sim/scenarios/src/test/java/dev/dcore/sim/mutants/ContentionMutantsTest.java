@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class ContentionMutantsTest {
-  private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/coordinators/";
+  private static final String PACKAGE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/recipes/locks/";
   private static final String SESSION = PACKAGE + "Session.java";
   private static final String CLAIM = PACKAGE + "Claim.java";
 
@@ -78,7 +79,7 @@ class ContentionMutantsTest {
       List.of(
           new Mutant(
               "health-is-told-without-a-look-at-the-registration",
-              "kernel/src/main/java/dev/dcore/kernel/catalogue/CatalogueDuty.java",
+              "kernel/src/main/java/dev/dcore/kernel/internal/recipes/catalogue/CatalogueDuty.java",
               "KvCompare.revisionIs(registrationKey, instance.registrationRevision),",
               "KvCompare.revisionIs(health, instance.healthRevision),",
               13));

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class CrdtMutantsTest {
-  private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/leaderless/";
+  private static final String PACKAGE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/protocols/crdt/";
 
   private static final List<Mutant> MUTANTS =
       List.of(

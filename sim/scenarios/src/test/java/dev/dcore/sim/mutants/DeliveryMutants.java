@@ -4,10 +4,12 @@ import java.util.List;
 
 /// Bugs in reliable delivery, as one-line mutations of our code.
 final class DeliveryMutants {
-  private static final String OUTBOX = "kernel/src/main/java/dev/dcore/kernel/delivery/Outbox.java";
+  private static final String OUTBOX =
+      "kernel/src/main/java/dev/dcore/kernel/internal/protocols/channels/Outbox.java";
   private static final String KEYS =
-      "kernel/src/main/java/dev/dcore/kernel/delivery/OutboxKeys.java";
-  private static final String INBOX = "kernel/src/main/java/dev/dcore/kernel/delivery/Inbox.java";
+      "kernel/src/main/java/dev/dcore/kernel/internal/protocols/channels/OutboxKeys.java";
+  private static final String INBOX =
+      "kernel/src/main/java/dev/dcore/kernel/internal/protocols/channels/Inbox.java";
 
   static final List<Mutant> ALL =
       List.of(

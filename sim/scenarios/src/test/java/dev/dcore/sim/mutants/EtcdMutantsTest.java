@@ -4,26 +4,26 @@ import java.util.List;
 
 /// Mutants of watches and the etcd API. The `etcd` scenario must detect each one.
 class EtcdMutantsTest extends ScenarioMutantsTest {
-  private static final String STORE = "kernel/src/main/java/dev/dcore/kernel/store/";
-  private static final String ETCD = "node/src/main/java/dev/dcore/node/etcd/";
+  private static final String STORE = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String ETCD = "node/src/main/java/dev/dcore/node/internal/etcd/";
 
   static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "resumes-a-watch-one-revision-late",
-              STORE + "Watches.java",
+              STORE + "internal/store/watch/Watches.java",
               "? pages.after(ranges.groupOf(watcher), watcher.from() - 1)",
               "? pages.after(ranges.groupOf(watcher), watcher.from())",
               1),
           new Mutant(
               "reports-the-new-value-as-the-previous-one",
-              STORE + "AppliedChanges.java",
+              STORE + "internal/store/watch/AppliedChanges.java",
               "Entry previous = state.entry(entry.key(), entry.position() - 1);",
               "Entry previous = state.entry(entry.key(), entry.position());",
               1),
           new Mutant(
               "starts-a-watch-before-an-acknowledged-write",
-              STORE + "WatchFeeds.java",
+              STORE + "internal/store/watch/WatchFeeds.java",
               "long position = Math.max(revision(feed), join.notBefore());",
               "long position = revision(feed);",
               2),
@@ -41,7 +41,7 @@ class EtcdMutantsTest extends ScenarioMutantsTest {
               1),
           new Mutant(
               "advances-the-revision-without-a-change",
-              STORE + "StateHistory.java",
+              STORE + "store/StateHistory.java",
               "return view.lastChange();",
               "return view.position();",
               1),

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class ExcuseMutantsTest {
-  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/";
 
   static final List<Mutant> OF_REPLICAS =
       List.of(
@@ -36,13 +36,13 @@ class ExcuseMutantsTest {
       List.of(
           new Mutant(
               "starts-a-resource-without-its-stored-state-after-a-crash",
-              "node/src/main/java/dev/dcore/node/resources/ResourceRuns.java",
+              "node/src/main/java/dev/dcore/node/internal/coordination/resources/ResourceRuns.java",
               "KvItem saved = handedOver ? handedOverState(name, stored) : readState(name);",
               "KvItem saved = handedOver ? handedOverState(name, stored) : null;",
               4),
           new Mutant(
               "skips-a-reliable-message-that-was-in-flight",
-              KERNEL + "delivery/Outbox.java",
+              KERNEL + "protocols/channels/Outbox.java",
               "long handled = receipt.handled();",
               "long handled = Math.max(receipt.handled(), route.sent);",
               1));

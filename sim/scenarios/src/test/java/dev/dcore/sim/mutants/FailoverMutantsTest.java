@@ -24,8 +24,8 @@ class FailoverMutantsTest {
   /// `soak` multiplies this by ten, as it does for every test that chooses its seeds.
   private static final int SEEDS = Soak.size("dcore.failover.seeds", 5, 50);
 
-  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
-  private static final String ELECTION = KERNEL + "consensus/Election.java";
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/";
+  private static final String ELECTION = KERNEL + "raft/Election.java";
   private static final String DETECTOR = KERNEL + "node/LeaderExitDetector.java";
 
   /// With this mutant, only timeouts and membership events start elections.

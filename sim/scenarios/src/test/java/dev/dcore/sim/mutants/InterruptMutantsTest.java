@@ -9,7 +9,7 @@ class InterruptMutantsTest extends ScenarioMutantsTest {
       List.of(
           new Mutant(
               "disarms-the-interrupt-before-an-acknowledgement-succeeds",
-              "node/src/main/java/dev/dcore/node/queue/Attempts.java",
+              "node/src/main/java/dev/dcore/node/internal/messaging/queue/Attempts.java",
               "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
               "open.remove(receipt);",
               1));

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// Classic bugs in write-ahead logs, as one-line mutations of our code.
 final class LogMutants {
-  private static final String HOME = "kernel/src/main/java/dev/dcore/kernel/persistence/log/";
+  private static final String HOME = "kernel/src/main/java/dev/dcore/kernel/internal/storage/log/";
   private static final String LOG = HOME + "Log.java";
   private static final String COMMIT = HOME + "GroupCommit.java";
   private static final String HEADER = HOME + "BatchHeader.java";

@@ -5,18 +5,20 @@ import java.util.stream.Stream;
 
 /// Classic bugs in membership protocols, as one-line mutations of our code.
 final class MembershipMutants {
-  private static final String SWIM = "kernel/src/main/java/dev/dcore/kernel/cluster/swim/";
+  private static final String SWIM =
+      "kernel/src/main/java/dev/dcore/kernel/internal/membership/swim/";
   private static final String TABLE = SWIM + "MemberTable.java";
   private static final String VIEW = SWIM + "View.java";
   private static final String SELF = SWIM + "Self.java";
   private static final String SUSPICIONS = SWIM + "Suspicions.java";
   private static final String PROBER = SWIM + "Prober.java";
-  private static final String BOOT = "kernel/src/main/java/dev/dcore/kernel/node/Boot.java";
+  private static final String BOOT =
+      "kernel/src/main/java/dev/dcore/kernel/internal/node/Boot.java";
   private static final String SLOTS =
-      "kernel/src/main/java/dev/dcore/kernel/persistence/Slots.java";
+      "kernel/src/main/java/dev/dcore/kernel/internal/storage/Slots.java";
 
   private static final String STABLE =
-      "kernel/src/main/java/dev/dcore/kernel/cluster/stable/StableView.java";
+      "kernel/src/main/java/dev/dcore/kernel/cluster/StableView.java";
 
   static final Mutant STALE_ALIVE =
       new Mutant(

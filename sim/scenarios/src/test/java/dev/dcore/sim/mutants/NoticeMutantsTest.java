@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class NoticeMutantsTest {
-  private static final String RAFT = "kernel/src/main/java/dev/dcore/kernel/consensus/";
+  private static final String RAFT = "kernel/src/main/java/dev/dcore/kernel/internal/raft/";
 
   private static final List<Mutant> MUTANTS =
       List.of(

@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Test;
 
 /// Mutants whose slowness causes further work. They are harmless while computing is free.
 class OverloadMutantsTest extends ScenarioMutantsTest {
-  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/";
 
   static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "works-for-callers-that-have-left",
-              KERNEL + "store/Client.java",
+              KERNEL + "store/client/Client.java",
               "ClientOperation operation = byTicket.get(ticket);",
               "ClientOperation operation = null;",
               1),
           new Mutant(
               "slow-handshake-makes-the-first-copy-ask-others",
-              KERNEL + "leaderless/FirstCopy.java",
+              KERNEL + "protocols/crdt/FirstCopy.java",
               "private static final long QUERY_TIMEOUT_NANOS = Handshakes.TIMEOUT.toNanos();",
               "private static final long QUERY_TIMEOUT_NANOS = 2_000_000_000;",
               3));
@@ -39,7 +39,7 @@ class OverloadMutantsTest extends ScenarioMutantsTest {
     Mutant greeting =
         new Mutant(
             "new-leader-greets-everyone-at-once",
-            KERNEL + "founding/SecondStoreDetector.java",
+            KERNEL + "replica/bootstrap/SecondStoreDetector.java",
             "private static final int QUOTA_MIN = 2;",
             "private static final int QUOTA_MIN = 64;",
             2);

@@ -8,7 +8,7 @@ class PipelineMutantsTest extends ScenarioMutantsTest {
       List.of(
           new Mutant(
               "lets-new-writes-overtake-those-at-a-lost-leader",
-              "kernel/src/main/java/dev/dcore/kernel/store/Client.java",
+              "kernel/src/main/java/dev/dcore/kernel/internal/store/client/Client.java",
               "sent.add(operation);",
               "",
               4));

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class QueueMutantsTest {
-  private static final String STATE = "kernel/src/main/java/dev/dcore/kernel/queue/QueueState.java";
+  private static final String STATE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/store/queue/QueueState.java";
 
   private static final List<Mutant> MUTANTS =
       List.of(

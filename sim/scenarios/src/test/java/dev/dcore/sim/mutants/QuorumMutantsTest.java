@@ -17,7 +17,7 @@ class QuorumMutantsTest {
   private static final int SEEDS = 5;
 
   private static final String REPLICATION =
-      "kernel/src/main/java/dev/dcore/kernel/consensus/Replication.java";
+      "kernel/src/main/java/dev/dcore/kernel/internal/raft/Replication.java";
 
   private static final List<Mutant> MUTANTS =
       List.of(

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class QuotaMutantsTest {
-  private static final String STORE = "kernel/src/main/java/dev/dcore/kernel/store/";
+  private static final String STORE = "kernel/src/main/java/dev/dcore/kernel/internal/store/";
 
   private static final List<Mutant> MUTANTS =
       List.of(

@@ -1,6 +1,6 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.kernel.store.QuotaHistory;
+import dev.dcore.kernel.internal.store.QuotaHistory;
 import java.util.List;
 import java.util.function.LongFunction;
 

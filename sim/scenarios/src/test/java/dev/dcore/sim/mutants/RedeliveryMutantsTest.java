@@ -5,7 +5,7 @@ import java.util.List;
 
 /// Mutants of the code that skips a message, fails a job, or undoes a take that commits late.
 final class RedeliveryMutantsTest extends ScenarioMutantsTest {
-  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/store/";
 
   static final List<Mutant> MUTANTS =
       List.of(
@@ -23,7 +23,7 @@ final class RedeliveryMutantsTest extends ScenarioMutantsTest {
               1),
           new Mutant(
               "late-take-keeps-its-jobs",
-              "node/src/main/java/dev/dcore/node/queue/LateTakes.java",
+              "node/src/main/java/dev/dcore/node/internal/messaging/queue/LateTakes.java",
               "List<TakenJob> jobs = TakenJob.allOf(take.queue(), taken);",
               "List<TakenJob> jobs = List.of();",
               1));

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class RequestMutantsTest {
-  private static final String LETTERS = "kernel/src/main/java/dev/dcore/kernel/letters/";
+  private static final String LETTERS =
+      "kernel/src/main/java/dev/dcore/kernel/internal/protocols/rpc/";
 
   private static final List<Mutant> MUTANTS =
       List.of(

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class ResourceMutantsTest {
-  private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/resources/";
+  private static final String PACKAGE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/recipes/resources/";
 
   private static final List<Mutant> MUTANTS =
       List.of(

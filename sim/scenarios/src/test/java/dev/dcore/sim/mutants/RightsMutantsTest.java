@@ -6,7 +6,7 @@ import java.util.List;
 /// Mutants that accept a revoked token.
 class RightsMutantsTest extends ScenarioMutantsTest {
   private static final String SERVER =
-      "kernel/src/main/java/dev/dcore/kernel/replica/RequestServer.java";
+      "kernel/src/main/java/dev/dcore/kernel/internal/replica/RequestServer.java";
 
   static final List<Mutant> MUTANTS =
       List.of(
@@ -24,7 +24,7 @@ class RightsMutantsTest extends ScenarioMutantsTest {
               2),
           new Mutant(
               "open-stream-keeps-its-pass",
-              "node/src/main/java/dev/dcore/node/remote/CallStream.java",
+              "node/src/main/java/dev/dcore/node/internal/remote/CallStream.java",
               "if (!server.authenticate(request).pass().equals(pass)) {",
               "if (pass == null && !server.authenticate(request).pass().equals(pass)) {",
               1));

@@ -1,6 +1,6 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.sim.overload.Slowness;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.scenario.RunResult;

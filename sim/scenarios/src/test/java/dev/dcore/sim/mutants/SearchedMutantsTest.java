@@ -50,7 +50,7 @@ final class SearchedMutantsTest {
             KernelSearch.SHRINKING_VOTERS,
             mutant(
                 "new-voters-commit-alone",
-                "consensus/Configuration.java",
+                "internal/raft/Configuration.java",
                 "return joint() ? Math.min(value, quorumValue(incoming, valueOf)) : value;",
                 "return joint() ? quorumValue(incoming, valueOf) : value;"),
             elected),
@@ -58,7 +58,7 @@ final class SearchedMutantsTest {
             KernelSearch.RESTARTED_READER,
             mutant(
                 "every-life-numbers-its-reads-from-one",
-                "consensus/Reads.java",
+                "internal/raft/Reads.java",
                 "this.lastId = choices.choice(\"read-ids\").between(0, RaftMessage.NUMBERS_END / 2);",
                 ";"),
             "a read sees"));
@@ -70,7 +70,7 @@ final class SearchedMutantsTest {
             KernelSearch.TWO_PROPOSERS,
             mutant(
                 "proposer-ignores-an-accepted-cut",
-                "cluster/stable/Proposal.java",
+                "internal/membership/stable/Proposal.java",
                 "proposed = adoptedCut == null ? ownCut : adoptedCut;",
                 "proposed = ownCut;"),
             "are equal"),
@@ -78,7 +78,7 @@ final class SearchedMutantsTest {
             KernelSearch.RESTARTED_VOTER,
             mutant(
                 "restarted-process-votes-again",
-                "cluster/stable/HeldView.java",
+                "internal/membership/stable/HeldView.java",
                 "index = found >= 0 && next.members().get(found).boot() == self().boot() ? found : -1;",
                 "index = found;"),
             "are equal"),
@@ -86,7 +86,7 @@ final class SearchedMutantsTest {
             KernelSearch.TWO_FOUNDERS,
             mutant(
                 "founder-ignores-a-store-that-has-begun",
-                "founding/Founding.java",
+                "internal/replica/bootstrap/Founding.java",
                 "List<NodeId> chosen = binding.isEmpty() ? voters : newest(binding).voters();",
                 "List<NodeId> chosen = voters;"),
             "the same voters"),
@@ -94,7 +94,7 @@ final class SearchedMutantsTest {
             KernelSearch.CRASH_IN_BOOTSTRAP,
             mutant(
                 "acceptor-answers-before-it-has-saved",
-                "founding/Founding.java",
+                "internal/replica/bootstrap/Founding.java",
                 "state = next;",
                 "state = next; saved = next; then.run();"),
             "a majority"));

@@ -4,19 +4,19 @@ import java.util.List;
 
 /// Bugs of release 0.7 that only slow disks reveal.
 class SlownessMutantsTest extends ScenarioMutantsTest {
-  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/";
 
   static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "backlog-ignores-what-the-disk-lacks",
-              KERNEL + "consensus/RaftState.java",
+              KERNEL + "raft/RaftState.java",
               "return Math.max(unsyncedBytes, log.waitingBytes());",
               "return log.waitingBytes();",
               4),
           new Mutant(
               "election-times-out-while-its-votes-are-saved",
-              KERNEL + "consensus/Election.java",
+              KERNEL + "raft/Election.java",
               """
               overdueTerm = replica.term();
               && (replica.isBallotDurable() || replica.votesAlone())
@@ -26,7 +26,7 @@ class SlownessMutantsTest extends ScenarioMutantsTest {
               2),
           new Mutant(
               "takes-no-session-from-an-earlier-attempt",
-              KERNEL + "store/Client.java",
+              KERNEL + "store/client/Client.java",
               "onLateReply(from, reply, effects);",
               "",
               5));

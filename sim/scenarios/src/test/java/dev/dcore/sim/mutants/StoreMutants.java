@@ -5,11 +5,12 @@ import java.util.List;
 /// Classic bugs in checkpoints and stores, as one-line mutations of our code.
 final class StoreMutants {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
-  private static final String CHECKPOINTS = KERNEL + "persistence/checkpoint/Checkpoints.java";
-  private static final String WRITING = KERNEL + "persistence/checkpoint/CheckpointWriter.java";
+  private static final String CHECKPOINTS = KERNEL + "internal/storage/checkpoint/Checkpoints.java";
+  private static final String WRITING =
+      KERNEL + "internal/storage/checkpoint/CheckpointWriter.java";
   private static final String MEMORY = KERNEL + "persistence/state/MemoryBytes.java";
-  private static final String DEADLINES = KERNEL + "store/LeaseDeadlines.java";
-  private static final String LOG = KERNEL + "replica/GroupLog.java";
+  private static final String DEADLINES = KERNEL + "internal/store/LeaseDeadlines.java";
+  private static final String LOG = KERNEL + "internal/replica/GroupLog.java";
 
   static final List<Mutant> ALL =
       List.of(

@@ -4,13 +4,13 @@ import java.util.List;
 
 /// Mutants that affect replicas left out of a restore. The `cluster` scenario must detect each one.
 final class SuccessionMutantsTest extends ScenarioMutantsTest {
-  private static final String REPLICA = "kernel/src/main/java/dev/dcore/kernel/replica/";
+  private static final String REPLICA = "kernel/src/main/java/dev/dcore/kernel/internal/replica/";
 
   static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "takes-a-later-era-for-a-foreign-store",
-              "kernel/src/main/java/dev/dcore/kernel/restore/StoreEra.java",
+              "kernel/src/main/java/dev/dcore/kernel/internal/replica/restore/StoreEra.java",
               "return related && group != earlier.group && position > earlier.position;",
               "return false;",
               1),
@@ -22,7 +22,7 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
               2),
           new Mutant(
               "rolls-a-watcher-back-without-a-restore",
-              "node/src/main/java/dev/dcore/node/store/TextWatch.java",
+              "node/src/main/java/dev/dcore/node/internal/store/TextWatch.java",
               "ready.add(snapshot);",
               "ready.add(snapshot);"
                   + " ready.add(new KeyChange.Snapshot(new java.util.TreeMap<>()));"

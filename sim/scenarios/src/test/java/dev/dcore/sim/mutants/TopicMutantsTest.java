@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class TopicMutantsTest {
-  private static final String STATE = "kernel/src/main/java/dev/dcore/kernel/topic/TopicState.java";
+  private static final String STATE =
+      "kernel/src/main/java/dev/dcore/kernel/internal/store/topic/TopicState.java";
 
   private static final List<Mutant> MUTANTS =
       List.of(

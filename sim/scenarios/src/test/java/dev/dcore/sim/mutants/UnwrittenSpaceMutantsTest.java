@@ -18,7 +18,7 @@ final class UnwrittenSpaceMutantsTest {
   private static final Mutant STALE =
       new Mutant(
           "unwritten-space-has-stale-data",
-          "kernel/src/main/java/dev/dcore/kernel/persistence/log/SegmentPreallocator.java",
+          "kernel/src/main/java/dev/dcore/kernel/internal/storage/log/SegmentPreallocator.java",
           "submit(new DiskOperation.Allocate(file(), reserved));",
           "submit(new DiskOperation.Write(file(), 0,"
               + " ByteBuffer.wrap(\"x\".repeat((int) reserved).getBytes())));",

@@ -4,13 +4,14 @@ import java.util.List;
 
 /// Mutants of a worker that requests its next job while its acknowledgement is still in flight.
 class WorkerMutantsTest extends ScenarioMutantsTest {
-  private static final String WORKER = "node/src/main/java/dev/dcore/node/queue/Worker.java";
+  private static final String WORKER =
+      "node/src/main/java/dev/dcore/node/internal/messaging/queue/Worker.java";
 
   static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "take-drops-its-acknowledgement",
-              "kernel/src/main/java/dev/dcore/kernel/queue/QueueState.java",
+              "kernel/src/main/java/dev/dcore/kernel/internal/store/queue/QueueState.java",
               "take.ack().ifPresent(this::ack);",
               "",
               1),

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class YearMutantsTest {
-  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/";
 
   private static final List<Mutant> MUTANTS =
       List.of(
@@ -31,7 +31,7 @@ class YearMutantsTest {
               1),
           new Mutant(
               "restarts-the-ages-of-former-members-with-each-process",
-              KERNEL + "former/FormerMembers.java",
+              KERNEL + "membership/former/FormerMembers.java",
               "swim.backdate(departure.id(), state, nowNanos - departure.ageNanos());",
               "",
               1));

@@ -2,8 +2,8 @@ package dev.dcore.sim.pairs;
 
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
 import dev.dcore.node.MessageFailed;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.pairs;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -22,9 +22,9 @@ import dev.dcore.node.ResourceHandler;
 import dev.dcore.node.ResourceRequest;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.AgentLog;
 import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.diagnostics.AgentLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

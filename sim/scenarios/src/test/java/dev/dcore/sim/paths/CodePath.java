@@ -3,9 +3,9 @@ package dev.dcore.sim.paths;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.dcore.kernel.internal.base.tracing.TraceText;
+import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.monitoring.TraceText;
-import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.testing.ProjectRoot;
 import java.io.IOException;
 import java.nio.file.Files;

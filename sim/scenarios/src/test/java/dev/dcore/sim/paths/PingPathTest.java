@@ -1,8 +1,8 @@
 package dev.dcore.sim.paths;
 
-import dev.dcore.kernel.cluster.swim.SwimTrace;
+import dev.dcore.kernel.internal.membership.swim.SwimTrace;
+import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;

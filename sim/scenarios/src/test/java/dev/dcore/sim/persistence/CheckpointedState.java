@@ -2,18 +2,18 @@ package dev.dcore.sim.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.internal.storage.checkpoint.CheckpointConfig;
+import dev.dcore.kernel.internal.storage.checkpoint.CheckpointEffect;
+import dev.dcore.kernel.internal.storage.checkpoint.CheckpointInput;
+import dev.dcore.kernel.internal.storage.checkpoint.Checkpoints;
 import dev.dcore.kernel.persistence.Disk;
-import dev.dcore.kernel.persistence.checkpoint.CheckpointConfig;
-import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
-import dev.dcore.kernel.persistence.checkpoint.CheckpointInput;
-import dev.dcore.kernel.persistence.checkpoint.Checkpoints;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
+import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.time.EventQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

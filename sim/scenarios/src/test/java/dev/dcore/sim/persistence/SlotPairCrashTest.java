@@ -2,12 +2,12 @@ package dev.dcore.sim.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.persistence.SharedDisk;
-import dev.dcore.kernel.persistence.SlotFiles;
-import dev.dcore.kernel.persistence.SlotPair;
-import dev.dcore.kernel.persistence.SlotPairEffect;
-import dev.dcore.kernel.persistence.SlotPairInput;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.storage.SharedDisk;
+import dev.dcore.kernel.internal.storage.SlotFiles;
+import dev.dcore.kernel.internal.storage.SlotPair;
+import dev.dcore.kernel.internal.storage.SlotPairEffect;
+import dev.dcore.kernel.internal.storage.SlotPairInput;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.crash.CrashMatrix;
 import dev.dcore.sim.crash.CrashSubject;

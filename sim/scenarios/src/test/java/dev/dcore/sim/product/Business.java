@@ -2,14 +2,14 @@ package dev.dcore.sim.product;
 
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.DeadLetters;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.internal.assembly.MemberNode;
 import dev.dcore.sim.product.Fleet.Role;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.dcore.sim.product;
 
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.errors.DcoreException;
@@ -15,7 +15,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Security;
-import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.internal.assembly.MemberNode;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.program.Simulated;

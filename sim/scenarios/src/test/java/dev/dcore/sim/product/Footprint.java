@@ -7,7 +7,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.node.Node;
-import dev.dcore.node.store.ReplicaGroup;
+import dev.dcore.node.internal.store.ReplicaGroup;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.product.Fleet.Role;
 import dev.dcore.sim.threads.Carrier;

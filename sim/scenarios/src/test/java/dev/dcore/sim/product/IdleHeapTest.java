@@ -2,7 +2,7 @@ package dev.dcore.sim.product;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.node.Node;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.threads.Carrier;

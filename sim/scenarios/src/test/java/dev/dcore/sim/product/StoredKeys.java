@@ -2,8 +2,8 @@ package dev.dcore.sim.product;
 
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.sim.program.Simulated;

@@ -3,7 +3,7 @@ package dev.dcore.sim.product;
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationRun;

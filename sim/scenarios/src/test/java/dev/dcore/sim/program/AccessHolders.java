@@ -3,7 +3,7 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.Role;
+import dev.dcore.node.internal.base.Role;
 import dev.dcore.sim.program.AccessCalls.Outcome;
 import dev.dcore.sim.program.AccessModel.Call;
 import dev.dcore.sim.program.AccessModel.Credential;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.node.admin.Role;
+import dev.dcore.node.internal.base.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

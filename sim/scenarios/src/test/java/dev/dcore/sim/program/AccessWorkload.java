@@ -1,17 +1,17 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static dev.dcore.sim.program.AccessModel.ANYONE;
 import static dev.dcore.sim.program.AccessModel.HOLDERS;
 import static dev.dcore.sim.program.AccessModel.USERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.access.AccountChange;
-import dev.dcore.kernel.access.Accounts;
-import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.internal.protocols.secrets.SecretSharing;
+import dev.dcore.kernel.internal.store.access.AccountChange;
+import dev.dcore.kernel.internal.store.access.Accounts;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.Role;
+import dev.dcore.node.internal.base.Role;
 import dev.dcore.sim.program.AccessModel.Change;
 import dev.dcore.sim.program.AccessModel.Credential;
 import dev.dcore.sim.program.AccessModel.Kind;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.aggregation.Aggregation;
-import dev.dcore.kernel.aggregation.Summary;
-import dev.dcore.kernel.aggregation.Table;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.protocols.aggregation.Aggregation;
+import dev.dcore.kernel.internal.protocols.aggregation.Summary;
+import dev.dcore.kernel.internal.protocols.aggregation.Table;
 import dev.dcore.node.Aggregate;
 import dev.dcore.node.Aggregates;
 import dev.dcore.node.LocalCluster;

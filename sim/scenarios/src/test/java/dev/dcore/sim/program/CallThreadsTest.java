@@ -3,7 +3,7 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.client.DcoreClient;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.node.CrdtCounter;
 import dev.dcore.node.CrdtMap;

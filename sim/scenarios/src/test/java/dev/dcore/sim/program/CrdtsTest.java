@@ -15,7 +15,7 @@ import dev.dcore.kernel.crdt.Crdt;
 import dev.dcore.kernel.crdt.OrSet;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.internal.protocols.crdt.Limits;
 import dev.dcore.node.CrdtCounter;
 import dev.dcore.node.CrdtCustom;
 import dev.dcore.node.CrdtListener;

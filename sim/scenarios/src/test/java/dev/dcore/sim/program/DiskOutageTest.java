@@ -10,7 +10,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Watch;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,22 +1,22 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static dev.dcore.sim.program.EtcdServiceTest.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Range;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.etcd.ElectionObserver;
-import dev.dcore.node.etcd.EtcdElections;
-import dev.dcore.node.etcd.EtcdElections.Elected;
-import dev.dcore.node.etcd.EtcdElections.LeaderKey;
-import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.etcd.ElectionObserver;
+import dev.dcore.node.internal.etcd.EtcdElections;
+import dev.dcore.node.internal.etcd.EtcdElections.Elected;
+import dev.dcore.node.internal.etcd.EtcdElections.LeaderKey;
+import dev.dcore.node.internal.etcd.EtcdService;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,18 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.etcd.EtcdError;
-import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdRequest;
-import dev.dcore.kernel.etcd.KeyValue;
-import dev.dcore.kernel.etcd.WatchEvent;
-import dev.dcore.kernel.etcd.WatchRequest;
-import dev.dcore.kernel.etcd.WatchRequest.Create;
-import dev.dcore.kernel.etcd.WatchResponse;
+import dev.dcore.kernel.internal.store.etcd.EtcdError;
+import dev.dcore.kernel.internal.store.etcd.EtcdFailed;
+import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
+import dev.dcore.kernel.internal.store.etcd.KeyValue;
+import dev.dcore.kernel.internal.store.etcd.WatchEvent;
+import dev.dcore.kernel.internal.store.etcd.WatchRequest;
+import dev.dcore.kernel.internal.store.etcd.WatchRequest.Create;
+import dev.dcore.kernel.internal.store.etcd.WatchResponse;
 import dev.dcore.node.Node;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.etcd.EtcdService;
-import dev.dcore.node.etcd.EtcdWatchStream;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.etcd.EtcdService;
+import dev.dcore.node.internal.etcd.EtcdWatchStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.CrdtMap;
 import dev.dcore.node.LocalCluster;

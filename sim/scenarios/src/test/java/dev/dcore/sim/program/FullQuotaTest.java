@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +13,9 @@ import dev.dcore.node.Setting;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.admin.Role;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.context.Pass;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.base.Role;
+import dev.dcore.node.internal.context.Pass;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import dev.dcore.io.coordinators.FencedLock;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Registry;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;

@@ -13,7 +13,7 @@ import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import dev.dcore.sim.machines.World;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;

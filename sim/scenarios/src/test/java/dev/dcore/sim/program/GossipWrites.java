@@ -3,7 +3,7 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.platform.Platform;
+import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Configuration;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,10 +14,10 @@ import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.LockLost;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.store.Fence;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.resources.ResourceSpec;
-import dev.dcore.kernel.store.Fence;
-import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;

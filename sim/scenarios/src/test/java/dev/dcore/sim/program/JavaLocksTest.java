@@ -16,7 +16,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.LockLost;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;

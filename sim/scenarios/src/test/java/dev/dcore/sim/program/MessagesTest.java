@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.letters.Messenger;
+import dev.dcore.kernel.internal.protocols.rpc.Messenger;
 import dev.dcore.node.Backlog;
 import dev.dcore.node.Codec;
 import dev.dcore.node.CrdtMap;

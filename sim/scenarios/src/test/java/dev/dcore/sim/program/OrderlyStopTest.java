@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.Agent;
-import dev.dcore.node.base.Response;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.base.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

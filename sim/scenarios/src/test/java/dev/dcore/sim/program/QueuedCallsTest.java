@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.node.monitoring.Sample;
+import dev.dcore.node.internal.base.metrics.Sample;
 import dev.dcore.sim.machines.World;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

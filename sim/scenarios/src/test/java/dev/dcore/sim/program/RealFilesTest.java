@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.backup.BackupContents;
+import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;

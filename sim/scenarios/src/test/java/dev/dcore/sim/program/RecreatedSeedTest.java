@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.identity.Authority;
-import dev.dcore.kernel.cluster.swim.SwimTrace;
-import dev.dcore.kernel.founding.Founding;
+import dev.dcore.io.internal.security.Authority;
+import dev.dcore.kernel.internal.membership.swim.SwimTrace;
+import dev.dcore.kernel.internal.replica.bootstrap.Founding;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

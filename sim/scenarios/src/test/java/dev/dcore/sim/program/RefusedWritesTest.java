@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.internal.ports.GroupConfig;
+import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.KvSwap;
 import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
-import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.GroupFailed;

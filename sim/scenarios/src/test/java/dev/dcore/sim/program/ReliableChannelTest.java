@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.delivery.DeadLetter;
+import dev.dcore.kernel.service.DeadLetter;
 import dev.dcore.node.DeadLetters;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;

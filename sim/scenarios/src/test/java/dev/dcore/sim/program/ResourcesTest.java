@@ -20,7 +20,7 @@ import dev.dcore.node.ResourceHandler;
 import dev.dcore.node.ResourceRequest;
 import dev.dcore.node.ResourceView;
 import dev.dcore.node.Resources;
-import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.internal.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.backup.BackupContents;
+import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Crdts;
 import dev.dcore.node.Group;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.node.Node;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
-import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.io.restore.RestoreOptions;
+import dev.dcore.io.internal.backup.RestoreOptions;
+import dev.dcore.io.internal.disk.PrivateFiles;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -11,9 +11,9 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.node.store.OfflineRestore;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.store.OfflineRestore;
 import dev.dcore.sim.machines.World;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -9,14 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.internal.base.metrics.Health;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

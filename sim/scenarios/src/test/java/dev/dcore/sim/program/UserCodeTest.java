@@ -9,15 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.consensus.Role;
-import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.internal.ports.GroupAnswer;
+import dev.dcore.kernel.internal.raft.Role;
+import dev.dcore.kernel.internal.wire.Transport;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.kernel.testing.ClosedPort;
-import dev.dcore.kernel.transport.Transport;
 import dev.dcore.node.Group;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Node;

@@ -3,8 +3,8 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.scale;
 
-import dev.dcore.io.runtime.Traffic;
+import dev.dcore.io.internal.loop.Traffic;
 import dev.dcore.node.Node;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;

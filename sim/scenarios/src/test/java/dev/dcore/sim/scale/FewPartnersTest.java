@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
-import dev.dcore.node.assembly.MemberNode;
-import dev.dcore.node.store.LastBackup;
+import dev.dcore.node.internal.assembly.MemberNode;
+import dev.dcore.node.internal.store.LastBackup;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,14 +2,14 @@ package dev.dcore.sim.scale;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Peer;
+import dev.dcore.io.internal.security.Credentials;
+import dev.dcore.io.internal.security.Peer;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.internal.assembly.MemberNode;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;

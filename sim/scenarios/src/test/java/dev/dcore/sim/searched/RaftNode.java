@@ -1,21 +1,21 @@
 package dev.dcore.sim.searched;
 
-import dev.dcore.kernel.base.Abilities;
-import dev.dcore.kernel.base.ChoiceLog;
-import dev.dcore.kernel.base.Choices;
-import dev.dcore.kernel.consensus.Ballot;
-import dev.dcore.kernel.consensus.Boundary;
-import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.Durability;
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.Raft;
-import dev.dcore.kernel.consensus.RaftConfig;
-import dev.dcore.kernel.consensus.RaftEffect;
-import dev.dcore.kernel.consensus.RaftInput;
-import dev.dcore.kernel.consensus.RaftTimer;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.base.Abilities;
+import dev.dcore.kernel.internal.base.ChoiceLog;
+import dev.dcore.kernel.internal.raft.Ballot;
+import dev.dcore.kernel.internal.raft.Boundary;
+import dev.dcore.kernel.internal.raft.Configuration;
+import dev.dcore.kernel.internal.raft.Durability;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.Raft;
+import dev.dcore.kernel.internal.raft.RaftConfig;
+import dev.dcore.kernel.internal.raft.RaftEffect;
+import dev.dcore.kernel.internal.raft.RaftInput;
+import dev.dcore.kernel.internal.raft.RaftTimer;
+import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.List;
 

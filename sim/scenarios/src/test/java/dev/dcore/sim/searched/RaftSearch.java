@@ -1,11 +1,11 @@
 package dev.dcore.sim.searched;
 
-import dev.dcore.kernel.consensus.Ballot;
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.RaftEffect;
-import dev.dcore.kernel.consensus.RaftInput;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.raft.Ballot;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.RaftEffect;
+import dev.dcore.kernel.internal.raft.RaftInput;
 import dev.dcore.sim.searched.RaftNode.Cue;
 import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;

@@ -1,13 +1,13 @@
 package dev.dcore.sim.searched;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.consensus.Ballot;
-import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.consensus.RaftInput;
-import dev.dcore.kernel.consensus.RaftMessage;
-import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.raft.Ballot;
+import dev.dcore.kernel.internal.raft.Entry;
+import dev.dcore.kernel.internal.raft.RaftInput;
+import dev.dcore.kernel.internal.raft.RaftMessage;
+import dev.dcore.kernel.internal.raft.RaftMessages;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableValue;

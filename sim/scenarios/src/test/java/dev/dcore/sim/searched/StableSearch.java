@@ -1,12 +1,12 @@
 package dev.dcore.sim.searched;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.stable.StableInput;
-import dev.dcore.kernel.cluster.stable.StableMessage;
-import dev.dcore.kernel.cluster.stable.StableMessages;
-import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.membership.stable.StableInput;
+import dev.dcore.kernel.internal.membership.stable.StableMessage;
+import dev.dcore.kernel.internal.membership.stable.StableMessages;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.Host;

@@ -2,10 +2,10 @@ package dev.dcore.sim.searched;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.cluster.Members;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.membership.Members;
 import dev.dcore.kernel.transport.Address;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.searched;
 
-import dev.dcore.kernel.cluster.stable.StableMessages;
-import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.internal.membership.stable.StableMessages;
+import dev.dcore.kernel.internal.raft.RaftMessages;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.Host;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.secrets.SecretSharing;
-import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.internal.protocols.secrets.SecretSharing;
+import dev.dcore.kernel.internal.protocols.secrets.Secrets;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;

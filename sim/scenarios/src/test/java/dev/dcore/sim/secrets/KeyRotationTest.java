@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.kernel.secrets.SecretSharing;
-import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.internal.identity.Crypto;
+import dev.dcore.kernel.internal.ports.Delivery;
+import dev.dcore.kernel.internal.protocols.secrets.SecretSharing;
+import dev.dcore.kernel.internal.protocols.secrets.Secrets;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.junit.Seeds;

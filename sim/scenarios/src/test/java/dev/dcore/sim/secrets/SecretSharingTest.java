@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.secrets.Announced;
-import dev.dcore.kernel.secrets.SecretSharing;
-import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.identity.Crypto;
+import dev.dcore.kernel.internal.protocols.secrets.Announced;
+import dev.dcore.kernel.internal.protocols.secrets.SecretSharing;
+import dev.dcore.kernel.internal.protocols.secrets.Secrets;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;

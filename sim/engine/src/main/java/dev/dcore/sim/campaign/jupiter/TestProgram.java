@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.jupiter;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.campaign.runner.ProgramTarget;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.ClassPath;

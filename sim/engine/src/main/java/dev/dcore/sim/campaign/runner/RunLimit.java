@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.runner;
 
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import dev.dcore.sim.base.Debugger;
 import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.campaign.seeds.Progress;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.runner;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.base.Ending;
 import dev.dcore.sim.explain.cause.Phrases;
 import dev.dcore.sim.explain.spans.Explanation;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.seeds;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.base.Reasons;
 import java.util.Set;
 import java.util.TreeSet;

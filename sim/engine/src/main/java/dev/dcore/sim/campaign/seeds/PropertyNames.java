@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.seeds;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;

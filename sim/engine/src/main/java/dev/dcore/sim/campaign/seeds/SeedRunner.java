@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.seeds;
 
-import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedSpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.campaign.suite;
 
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.sim.threads.races.Race;
 import java.io.IOException;
 import java.nio.file.Files;

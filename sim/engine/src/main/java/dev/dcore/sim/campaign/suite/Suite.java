@@ -1,6 +1,6 @@
 package dev.dcore.sim.campaign.suite;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.base.SuiteFlag;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.runner.ReplayCommand;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.campaign.suite;
 
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.kernel.base.TypedSpan;
-import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.internal.base.ShownText;
+import dev.dcore.kernel.internal.base.TypedSpan;
+import dev.dcore.kernel.internal.base.TypedText;
 import dev.dcore.sim.base.BuildProperty;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.calls;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.explain.spans.Span;
 import dev.dcore.sim.history.Operation;
 import org.jspecify.annotations.Nullable;

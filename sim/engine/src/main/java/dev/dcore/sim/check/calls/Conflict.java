@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.calls;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.history.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;

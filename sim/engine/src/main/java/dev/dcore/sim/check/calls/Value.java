@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.calls;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.threads.agent.RawFields.Slot;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.sim.history.Operation;
 import dev.dcore.sim.history.SequentialModel;
 import java.lang.reflect.Method;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.service.Outcome;
 import java.util.function.Supplier;
 
 /// A message in the model checker's network. Nodes are indexed from 0.

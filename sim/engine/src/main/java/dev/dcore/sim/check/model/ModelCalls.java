@@ -2,9 +2,9 @@ package dev.dcore.sim.check.model;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.messaging.RequestMessage;
+import dev.dcore.kernel.internal.wire.RequestMessage;
 import dev.dcore.kernel.service.Handler;
+import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Timers;
 import java.util.ArrayList;
 import java.util.List;

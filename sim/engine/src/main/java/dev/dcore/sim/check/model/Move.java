@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.internal.base.Mix;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

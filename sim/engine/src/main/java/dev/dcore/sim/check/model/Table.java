@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.internal.base.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.base.ChoiceLog;
+import dev.dcore.kernel.internal.base.ChoiceLog;
 import dev.dcore.sim.check.Bounds;
 import dev.dcore.sim.check.NotCheckable;
 import java.math.BigInteger;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.explain.spans;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.explain.spans.Explanation.Clue;
 import dev.dcore.sim.explain.spans.Explanation.Row;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.explain.spans;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 
 /// A thread, a database session, or a machine as a whole.
 ///

@@ -1,7 +1,7 @@
 package dev.dcore.sim.explain.state;
 
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.kernel.service.DurableRecord;
 import dev.dcore.kernel.service.DurableValue;
 import java.lang.reflect.Array;

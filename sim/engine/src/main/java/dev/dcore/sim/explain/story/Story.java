@@ -1,13 +1,13 @@
 package dev.dcore.sim.explain.story;
 
-import dev.dcore.kernel.cluster.swim.SwimTrace;
-import dev.dcore.kernel.consensus.RaftTrace;
-import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
+import dev.dcore.kernel.internal.base.tracing.TraceText;
+import dev.dcore.kernel.internal.membership.swim.SwimTrace;
+import dev.dcore.kernel.internal.raft.RaftTrace;
+import dev.dcore.kernel.internal.raft.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
-import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.sim.explain.cause.Phrases;
 import dev.dcore.sim.explain.spans.Explanation;
 import dev.dcore.sim.explain.spans.Span;

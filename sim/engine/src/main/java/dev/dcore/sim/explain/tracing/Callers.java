@@ -1,6 +1,6 @@
 package dev.dcore.sim.explain.tracing;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.sim.explain.spans.Caller;
 import dev.dcore.sim.explain.spans.Lane;
 import dev.dcore.sim.explain.spans.Span;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.explain.tracing;
 
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.explain.cause.Cause;
 import dev.dcore.sim.explain.spans.Caller;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.monitoring.events;
 
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
 

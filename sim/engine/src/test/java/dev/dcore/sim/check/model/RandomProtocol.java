@@ -1,9 +1,9 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableValue;

@@ -2,7 +2,7 @@ package dev.dcore.sim.explain.story;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;

@@ -2,10 +2,10 @@ package dev.dcore.sim.persistence.log;
 
 import static dev.dcore.sim.persistence.log.LogHistory.require;
 
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.persistence.log.Inspection;
-import dev.dcore.kernel.persistence.log.Inspection.SegmentFacts;
-import dev.dcore.kernel.persistence.log.LogEffect;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.storage.log.Inspection;
+import dev.dcore.kernel.internal.storage.log.Inspection.SegmentFacts;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.sim.persistence.DiskDamage;

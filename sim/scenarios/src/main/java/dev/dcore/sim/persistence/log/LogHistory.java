@@ -1,8 +1,8 @@
 package dev.dcore.sim.persistence.log;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.persistence.log.Inspection;
+import dev.dcore.kernel.internal.base.Invariant;
+import dev.dcore.kernel.internal.storage.log.Inspection;
 import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.kernel.persistence.log.SyncPolicy;

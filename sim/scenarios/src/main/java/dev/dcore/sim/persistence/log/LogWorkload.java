@@ -1,8 +1,8 @@
 package dev.dcore.sim.persistence.log;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.log.LogConfig;
-import dev.dcore.kernel.persistence.log.LogEffect;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.crash.CrashSubject;

@@ -2,9 +2,9 @@ package dev.dcore.sim.persistence.log;
 
 import static dev.dcore.sim.persistence.log.LogHistory.require;
 
-import dev.dcore.kernel.persistence.log.Inspection;
+import dev.dcore.kernel.internal.storage.log.Inspection;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.log.LogConfig;
-import dev.dcore.kernel.persistence.log.LogEffect;
 import dev.dcore.sim.crash.CrashMachine;
 import java.util.Arrays;
 import java.util.SortedMap;

@@ -2,7 +2,7 @@ package dev.dcore.sim.persistence.log;
 
 import static dev.dcore.sim.persistence.log.LogHistory.require;
 
-import dev.dcore.kernel.persistence.log.LogEffect;
+import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.sim.persistence.DiskDamage;
 import java.util.List;

@@ -1,8 +1,0 @@
-/// Support for retries: [Backoff] computes the pauses between attempts, and [Uninterruptibly]
-/// repeats an interrupted wait. The package is exported only to this project's modules.
-///
-/// Invariant: this package never sleeps or reads a clock, so it works in virtual time too.
-@NullMarked
-package dev.dcore.io.retry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,14 @@
+package dev.dcore.io.internal.net;
+
+import dev.dcore.kernel.contracts.BackPressureContract;
+import dev.dcore.kernel.contracts.TransportHarness;
+import org.junit.jupiter.api.Tag;
+
+/// Runs the backpressure contract on the in-process transport.
+@Tag("real-time")
+final class InProcessBackPressureTest extends BackPressureContract {
+  @Override
+  protected TransportHarness harness() {
+    return new RealNetwork(InProcessTransport::bind);
+  }
+}

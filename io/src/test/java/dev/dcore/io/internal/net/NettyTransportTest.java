@@ -1,0 +1,14 @@
+package dev.dcore.io.internal.net;
+
+import dev.dcore.kernel.contracts.TransportContract;
+import dev.dcore.kernel.contracts.TransportHarness;
+import org.junit.jupiter.api.Tag;
+
+/// Runs the transport contract on real sockets.
+@Tag("real-time")
+final class NettyTransportTest extends TransportContract {
+  @Override
+  protected TransportHarness harness() {
+    return new RealNetwork(NettyTransport::bind);
+  }
+}

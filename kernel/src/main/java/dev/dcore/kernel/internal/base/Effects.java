@@ -1,0 +1,9 @@
+package dev.dcore.kernel.internal.base;
+
+/// Collects the effects that a protocol state machine produces while it processes one input. An
+/// effect is an action, such as sending a message, that the caller performs on the protocol's
+/// behalf. Effects are kept in the order in which they are added.
+@FunctionalInterface
+public interface Effects<E> {
+  void add(E effect);
+}

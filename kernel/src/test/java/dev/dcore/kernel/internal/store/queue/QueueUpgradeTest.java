@@ -1,0 +1,113 @@
+package dev.dcore.kernel.internal.store.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.QueueAnswer;
+import dev.dcore.kernel.store.QueuedJob;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What version 6 of the store's commands changes for queues.
+class QueueUpgradeTest {
+  private static final QueueCommand.Take TAKE = new QueueCommand.Take("q", 1, 1_000_000_000);
+  private static final String LARGE = "x".repeat(QueueState.LARGE_BODY_BYTES);
+
+  private final Jobs jobs = new Jobs();
+
+  @Test
+  void theAcknowledgementInATakeAndItsAnswerArePinned() {
+    byte[] answer = QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 2, true));
+
+    assertEquals(
+        "020a01711001188094ebdc03200328043001", HexFormat.of().formatHex(take(3, 4, true)));
+    assertEquals("02080118022001", HexFormat.of().formatHex(answer));
+  }
+
+  private static byte[] take(long ackNumber, long ackTaken, boolean needsAudit) {
+    return QueueMessages.COMMANDS.encode(
+        new QueueCommand.Take("q", 1, TAKE.nanos(), ackNumber, ackTaken, needsAudit));
+  }
+
+  private static QueueAnswer.Taken taken(byte[] answer) throws Exception {
+    return (QueueAnswer.Taken) QueueMessages.ANSWERS.decode(answer);
+  }
+
+  /// The first job is due again, so the take would get it if it came before the acknowledgement.
+  @ParameterizedTest
+  @CsvSource({"5, 0, false", "6, 0, true", "6, 1, false"})
+  void aTakeAcknowledgesFirstIfTheVersionAndTheReceiptAllowIt(int version, int wrong, boolean acks)
+      throws Exception {
+    jobs.allow(version);
+    long first = jobs.put(1, "a", 5);
+    long receipt = jobs.take(1, 1, 1).getFirst().taken() + wrong;
+    long second = jobs.put(3, "b", 5);
+
+    byte[] command = take(first, receipt, false);
+    var answer = taken(jobs.execute(4, command).result());
+
+    assertEquals(version == 6, answer.combines());
+    assertEquals(acks ? second : first, answer.jobs().getFirst().number());
+  }
+
+  /// An older agent passes a client's command on unchanged.
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aClientsTakeAcknowledgesOnlyIfItsAgentAuditsThat(boolean audits) throws Exception {
+    jobs.allow(6);
+    long _ = jobs.put(1, "a", 5);
+    QueuedJob job = jobs.take(1, 1, 1).getFirst();
+    byte[] sent = take(job.number(), job.taken(), true);
+
+    byte[] answer = jobs.execute(1, audits ? QueueMessages.audited(sent) : sent).result();
+
+    assertEquals(audits, taken(answer).combines());
+    assertEquals(!audits, jobs.ack(1, job));
+  }
+
+  @Test
+  void aMalformedAcknowledgementLeavesAPlainTake() throws Exception {
+    jobs.allow(6);
+    long _ = jobs.put(1, "a", 5);
+
+    byte[] answer = jobs.execute(1, HexFormat.of().parseHex("020a017110011801220178")).result();
+
+    assertEquals(1, taken(answer).jobs().size());
+  }
+
+  @Test
+  void aLargeBodyIsRewrittenOnlyBeforeTheUpgrade() throws Exception {
+    jobs.allow(5);
+    long _ = jobs.put(1, LARGE, 5);
+    byte[] take = QueueMessages.COMMANDS.encode(TAKE);
+    assertTrue(valueBytes(jobs.execute(1, take)) > LARGE.length());
+
+    jobs.allow(6);
+
+    assertTrue(valueBytes(jobs.execute(3, take)) < 32);
+    QueuedJob job = jobs.take(5, 1, 1).getFirst();
+    assertEquals(List.of(3, LARGE.length()), List.of(job.attempts(), job.body().length));
+  }
+
+  @Test
+  void clearingALargeJobErasesItsProgress() throws Exception {
+    jobs.allow(6);
+    long _ = jobs.put(1, LARGE, 5);
+    QueuedJob job = jobs.take(1, 1, 1).getFirst();
+
+    byte[] clear = QueueMessages.COMMANDS.encode(new QueueCommand.Clear("q", Long.MAX_VALUE));
+
+    assertEquals(
+        3, jobs.execute(1, clear).written().stream().filter(each -> each.tombstone()).count());
+    assertFalse(jobs.ack(1, job));
+  }
+
+  private static int valueBytes(Applied.Executed executed) {
+    return executed.written().stream().mapToInt(each -> each.value().length).sum();
+  }
+}

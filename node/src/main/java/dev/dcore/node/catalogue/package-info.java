@@ -1,8 +1,0 @@
-/// Service discovery. This package watches the registered instances, and checks the health of those
-/// that were registered with this program. Start at [dev.dcore.node.catalogue.ServiceRegistry].
-///
-/// Invariant: this package never reports the health of an instance that another program checks.
-@NullMarked
-package dev.dcore.node.catalogue;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// An agent's diagnostics: its log, its process, its metrics and its health. Start at
-/// [dev.dcore.node.diagnostics.DiagnosticsApi].
-///
-/// Invariant: this package never changes the node.
-package dev.dcore.node.diagnostics;

@@ -1,5 +1,0 @@
-package dev.dcore.node.endpoints;
-
-/// The marker type for an endpoint whose response is raw content rather than a record. See
-/// [Server#respond] and [Caller#copy].
-public enum Media {}

@@ -1,6 +1,0 @@
-package dev.dcore.node.endpoints;
-
-/// The type of a request that has no parameters, or of a response that has no fields.
-public record None() {
-  public static final None NONE = new None();
-}

@@ -1,7 +1,0 @@
-package dev.dcore.node.endpoints;
-
-/// Implemented by each feature of a node that provides endpoints in the admin API.
-public interface Served {
-  /// Registers a handler for each of the feature's endpoints.
-  void serve(Server server);
-}
