@@ -37,7 +37,7 @@ class FeaturesTest {
           "ShellCommand|(admin|agent|junit|monitoring)\\..*|internal.("
               + "context.(Scheduler|SystemScheduler|LoopFuture)"
               + "|assembly.(Assembly|MemberBuilder|JvmCluster|RecentEvents|AgentClient)"
-              + "|base.(AgentHomes|Trust)|diagnostics.(AgentLog|LogReader)"
+              + "|base.Trust|diagnostics.(AgentLog|LogReader)"
               + "|(assembly.server|base.(listener|metrics|process)|operations.metrics|remote)\\..*)");
 
   private static final Pattern UNSCHEDULED =

@@ -32,7 +32,9 @@ record Calls(Path data) {
 
   /// Returns a client that authenticates with the given token instead of the agent's own.
   AdminClient holder(String agent, String token) throws IOException {
-    return new AdminClient(agent, agent(agent).address(), token).within(PATIENCE);
+    return new AdminClient(agent, agent(agent).address(), token)
+        .recordedIn(data.resolve(agent))
+        .within(PATIENCE);
   }
 
   JsonObject get(String path, Object... parameters) throws IOException {

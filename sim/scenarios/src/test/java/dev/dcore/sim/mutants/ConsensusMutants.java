@@ -5,7 +5,7 @@ import java.util.List;
 /// Classic bugs in Raft and the stores built on it, as one-line mutations of our code.
 final class ConsensusMutants {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/internal/";
-  private static final String RAFT = KERNEL + "consensus/";
+  private static final String RAFT = KERNEL + "raft/";
   private static final String ELECTION = RAFT + "Election.java";
   private static final String CORE = RAFT + "Raft.java";
   private static final String REPLICA = RAFT + "RaftState.java";

@@ -24,7 +24,8 @@ final class AuditLogTest {
   void sixtyInvalidTokensAreLoggedInAMinute() throws Exception {
     Path home = LocalCluster.start(1, NodeBuilder::admin).node(1).dataDirectory();
     AdminClient own = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
-    AdminClient stranger = new AdminClient("n1", own.address(), "0123456789abcdef");
+    AdminClient stranger =
+        new AdminClient("n1", own.address(), "0123456789abcdef").recordedIn(home);
 
     for (int i = 0; i < 70; i++) {
       assertThrows(AdminClient.Refused.class, () -> stranger.get("/v1/tags"));
