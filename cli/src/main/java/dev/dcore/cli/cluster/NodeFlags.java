@@ -127,6 +127,10 @@ final class NodeFlags {
   /// Converts a parsed value to the type that the table declares.
   @SuppressWarnings("unchecked") // Only --tag has a map, and it is one of strings.
   private static @Nullable Object value(@Nullable Object parsed) {
+    // A list of unset variables, such as `--voters "$A,$B"`, names nobody.
+    if (parsed instanceof Object[] items && items.length == 0) {
+      return null;
+    }
     if (parsed instanceof Map<?, ?> tags) {
       return Metadata.of((Map<String, String>) tags);
     }

@@ -39,6 +39,14 @@ class NodeFlagsTest {
     assertFalse(options.has(NodeOption.LASTING));
   }
 
+  /// An empty list of voters would make the agent the only voter of a new store.
+  @Test
+  void aListOfOnlyCommasIsNotGiven() throws CommandFailed {
+    NodeOptions options = parse("--voters , --endpoints ,");
+
+    assertFalse(options.has(NodeOption.VOTERS) || options.has(NodeOption.ENDPOINTS));
+  }
+
   /// The agent parses its command line several times, to merge the file and the variables into it.
   @Test
   void aSecondParseForgetsTheFirst() throws CommandFailed {

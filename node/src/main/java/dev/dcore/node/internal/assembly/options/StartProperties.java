@@ -113,7 +113,9 @@ public final class StartProperties {
   /// Whether a property differs from its default.
   boolean isSet(String name) {
     String value = unquoted(values.getOrDefault(name, ""));
-    return (!value.isEmpty() && !value.equalsIgnoreCase(DEFAULTS.get(name)))
+    // The cluster's label is the only default that is not a keyword.
+    String compared = name.equals("cluster") ? value : value.toLowerCase(Locale.ROOT);
+    return (!value.isEmpty() && !compared.equals(DEFAULTS.get(name)))
         || (name.equals("tags") && !singleTags().isEmpty());
   }
 

@@ -103,6 +103,11 @@ class StartPropertiesTest {
   }
 
   @Test
+  void aLabelThatDiffersFromTheDefaultOnlyInCaseIsKept() {
+    assertEquals("Dcore", of("cluster", "Dcore").options().text(NodeOption.CLUSTER));
+  }
+
+  @Test
   void onANetworkAMemberListensWhereItReachesTheSeeds() {
     List<Address> seeds = List.of(Address.parse("192.0.2.1:7000"), Address.parse("192.0.2.2:7001"));
     assertEquals(
