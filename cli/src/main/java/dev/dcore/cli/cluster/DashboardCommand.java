@@ -8,6 +8,7 @@ import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.base.Role;
+import dev.dcore.node.internal.base.process.GuardedProcess;
 import dev.dcore.node.internal.base.process.OperatingSystem;
 import dev.dcore.node.internal.endpoints.Caller;
 import dev.dcore.node.internal.security.SecurityApi;
@@ -125,7 +126,7 @@ public final class DashboardCommand extends AskingCommand {
             + "\">\n";
     try {
       PrivateFiles.replace(file, page);
-      new ProcessBuilder(opener, file.toString())
+      GuardedProcess.builder(List.of(opener, file.toString()))
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .redirectError(ProcessBuilder.Redirect.DISCARD)
           .start();
