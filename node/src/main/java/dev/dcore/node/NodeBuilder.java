@@ -11,6 +11,7 @@ import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.internal.base.Fakes;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +85,9 @@ public abstract class NodeBuilder {
   /// Marks the node as lasting: its data directory outlasts any stop. [#expect] chooses such nodes
   /// first. [#start] throws `IllegalArgumentException` if the node is also temporary, or has no
   /// replica.
-  public abstract NodeBuilder lasting();
+  public NodeBuilder lasting() {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Marks the node as temporary, like an instance that the next deployment replaces. It never
   /// votes, and the cluster writes it off an hour after it has died or left.
@@ -96,12 +99,16 @@ public abstract class NodeBuilder {
   ///
   /// @param grace positive, and at most 24 hours; otherwise [#start] throws
   ///   `IllegalArgumentException`
-  public abstract NodeBuilder temporary(Duration grace);
+  public NodeBuilder temporary(Duration grace) {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Makes the node use the cluster's store through other members' replicas, which it finds by
   /// itself. It has the whole API except backups and checkpoints, and never votes, even with
   /// [#expect] or [#voters]. [#start] fails if the data directory holds a store.
-  public abstract NodeBuilder withoutReplica();
+  public NodeBuilder withoutReplica() {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Sets the failure detector's probe intervals and timeouts, which must be the same on all
   /// members.
@@ -190,7 +197,9 @@ public abstract class NodeBuilder {
   ///
   /// With false, a node without a replicated store has a standalone store, which no other member
   /// sees.
-  public abstract NodeBuilder sharedKeys(boolean value);
+  public NodeBuilder sharedKeys(boolean value) {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Sends trace events to this tracer instead of SLF4J (see `TraceLog`). The tracer is called on
   /// the node's event loop.
@@ -245,7 +254,9 @@ public abstract class NodeBuilder {
   ///
   /// @hidden
   @Internal
-  public abstract NodeBuilder protection(Protection value);
+  public NodeBuilder protection(Protection value) {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Sets a token from `dcore join-token create`, which the node uses to get credentials from its
   /// seeds. The node needs one if it has no credentials, its certificate has expired, or the
