@@ -8,7 +8,7 @@ import java.util.List;
 /// Reads the old backups of releases 0.1 to 0.3. They differ from today's [BackupFormat] in two
 /// ways: the store is their only section, and no guard protects a chunk's length.
 ///
-/// The store inside may have an old format too; see `kernel.migration`.
+/// The store inside may have an old format too; see `kernel.internal.migration`.
 final class BackupFormat1Reader extends BackupFormat.Reader {
   /// What such a backup [lacks][BackupContents#lacks].
   static final String LACKING =

@@ -1,5 +1,5 @@
 /// Support for retries: [Backoff] computes the pauses between attempts, and [Uninterruptibly]
-/// repeats an interrupted wait. The package is exported only to this project's modules.
+/// repeats an interrupted wait. [LocalWait] waits for another thread of this process.
 ///
 /// Invariant: this package never sleeps or reads a clock, so it works in virtual time too.
 @NullMarked

@@ -6,8 +6,8 @@
 /// member says about its disk. [SpanningTree] gives each member a few fixed partners, because a
 /// random partner would cost two TLS handshakes each time.
 ///
-/// Invariant: this package never infers a mark, or takes a remembered member for more than an
-/// address to try.
+/// Invariant: this package never infers a mark, and treats a remembered member only as an address
+/// to try.
 @NullMarked
 package dev.dcore.kernel.internal.membership;
 

@@ -4,11 +4,13 @@
 /// | what was stored | until | where it is read |
 /// |---|---|---|
 /// | a standalone store that is not a Raft group | 0.1 | [StandaloneStoreFormat1] |
-/// | backup format 1 | 0.3 | `io.backup.BackupFormat1Reader` |
+/// | backup format 1 | 0.3 | `io.internal.backup.BackupFormat1Reader` |
 /// | a backup without a lineage | 0.3 | `replica.Lineage` |
 /// | ballot files without a group number | 0.1 | `replica.BallotSlots` |
-/// | log segments of versions 1 and 2, and recycled ones | 0.7 | `persistence.log.BatchHeader`, `SegmentHeader` |
+/// | log segments of versions 1 and 2, and recycled ones | 0.7 | `storage.log.BatchHeader`, `SegmentHeader` |
 /// | RocksDB's large values, inline | 0.3 | `adapters.rocksdb.SplitValues` |
+/// | audit lines that end after the status | 0.3 | `node.internal.audit.Search` |
+/// | services under gossip, in the standalone store | 0.3 | `node.internal.store.gossip.GossipStore` |
 /// | log entries of store versions 1 to 7 | 0.7 | the state machines; see `store.StoreVersion` |
 ///
 /// Invariant: this package never removes old data before its replacement is durable.

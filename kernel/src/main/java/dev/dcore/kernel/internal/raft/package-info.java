@@ -52,14 +52,3 @@ import org.jspecify.annotations.NullMarked;
 // - A replica without a leader listens to unknown nodes, but not to implausibly high terms. It may
 //   have missed a change of voters. One message with the maximum term would end all elections.
 // - Embedded members may be a majority of the voters. A cluster without agents needs their votes.
-// - Unmarked voters that stop beside running learners keep their votes. A replacement and a stop
-//   for the night have the same events. Keeping the votes loses no write in either.
-// - A takeover begins a new era, like a restore. Old voters that return would otherwise form their
-//   majority again. A replica stops when it learns of a later era.
-// - Log files are allocated in advance, and never recycled. They read as zeros, so
-//   recovery can tell a torn write from damage. Otherwise most power losses would leave replicas
-//   unable to vote. See docs/reference/log.md#recovery.
-// - Under large batches, the log calls `fallocate` instead of writing zeros. Zeros would double the
-//   bytes written, and a sparse file would not reserve the space.
-// - A member without a replica sends everything through one replica. If a thousand followed the
-//   leader, their TLS handshakes after an election would outlast their leases.

@@ -61,9 +61,8 @@
 ///
 /// ## One bootstrap
 ///
-/// 1. The first voters are configured, or `kernel.founding.Founding` agrees on them and
-///    `NodeRuntime` passes them to `GroupPart.useVoters`. `GroupPart` then calls
-///    [GroupReplica#open].
+/// 1. The first voters are configured, or `bootstrap.Founding` agrees on them and `NodeRuntime`
+///    passes them to `GroupPart.useVoters`. `GroupPart` then calls [GroupReplica#open].
 /// 2. [GroupDisk#open] loads the ballot, the checkpoint and the log, and finds them empty.
 /// 3. [Recovery#onLogRead] derives the group's number from the voters ([GroupOrigin#of]), and
 ///    `GroupReplica.start` starts Raft.
@@ -72,7 +71,7 @@
 /// 5. The leader commits a no-op entry, and [GroupProposer#onWoken] proposes the command version
 ///    that the voters support.
 ///
-/// Old stored formats are listed in `kernel.migration`.
+/// Old stored formats are listed in `migration`.
 ///
 /// A restore uses [GroupRestore] while the node is stopped. [EraExchange] and [Succession] move the
 /// replicas that were not restored into the new group.

@@ -12,7 +12,6 @@ import org.jspecify.annotations.NullMarked;
 // - Handles are abstract classes, because the manual's fakes extend them.
 // - Each exported package finds the assembly through its own provider interface. A single interface
 //   would close a cycle among these packages.
-// - Annotations, not packages, mark the API.
 // - `keyValues()` also serves a standalone store. A second accessor would make code depend on the
 //   deployment.
 // - `DcoreClient` sends its calls as one endless request, unless a proxy buffers it. Complete

@@ -16,3 +16,5 @@ import org.jspecify.annotations.NullMarked;
 //   know the others' clocks or ids.
 // - Replicated data, grants and revocations are merged, not replaced. Any surviving member would
 //   bring its later updates back.
+// - A takeover begins a new era, like a restore. Old voters that return would otherwise form their
+//   majority again. A replica stops when it learns of a later era.

@@ -4,7 +4,7 @@
 /// ```text
 ///   member without a replica                   upstream                      leader
 ///
-///   store.Client ---> Upstream --- Link ---> Downstreams ---> CallRelay ---> writes, renewals
+///   Client ---------> Upstream --- Link ---> Downstreams ---> CallRelay ---> writes, renewals
 ///   watches --> ResumedWatches ---^               '---> its replica: reads, watches
 /// ```
 ///
@@ -15,3 +15,8 @@
 package dev.dcore.kernel.internal.replica.upstream;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// - A member without a replica sends everything through one replica. If a thousand followed the
+//   leader, their TLS handshakes after an election would outlast their leases.

@@ -17,3 +17,11 @@
 package dev.dcore.kernel.internal.storage.log;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// - Log files are allocated in advance, and never recycled. They read as zeros, so
+//   recovery can tell a torn write from damage. Otherwise most power losses would leave replicas
+//   unable to vote. See docs/reference/log.md#recovery.
+// - Under large batches, the log calls `fallocate` instead of writing zeros. Zeros would double the
+//   bytes written, and a sparse file would not reserve the space.

@@ -1,5 +1,5 @@
 /// The multi-version storage layer of the replicated state machines. It defines how their data is
-/// laid out in one ordered store, and how much history is retained. The package is not exported.
+/// laid out in one ordered store, and how much history is retained.
 ///
 /// - Layout: start with [KeySpace], which partitions the state. [KvLayout] and [LeaseKind] define
 ///   the records of keys and leases, and [StateSize] measures their size.
