@@ -10,6 +10,7 @@ module dev.dcore.kernel {
 
   exports dev.dcore.kernel.annotations;
   exports dev.dcore.kernel.applications;
+  exports dev.dcore.kernel.base;
   exports dev.dcore.kernel.catalogue;
   exports dev.dcore.kernel.chaos;
   exports dev.dcore.kernel.cluster;
@@ -24,7 +25,6 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.persistence.keyed;
   exports dev.dcore.kernel.persistence.log;
   exports dev.dcore.kernel.persistence.state;
-  exports dev.dcore.kernel.random;
   exports dev.dcore.kernel.resources;
   exports dev.dcore.kernel.service;
   exports dev.dcore.kernel.store;

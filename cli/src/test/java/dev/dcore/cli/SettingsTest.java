@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
 import java.io.IOException;

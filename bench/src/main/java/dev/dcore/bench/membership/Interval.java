@@ -1,7 +1,7 @@
 package dev.dcore.bench.membership;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.util.Arrays;
 import java.util.List;
 

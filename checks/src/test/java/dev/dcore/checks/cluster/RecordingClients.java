@@ -1,7 +1,7 @@
 package dev.dcore.checks.cluster;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;

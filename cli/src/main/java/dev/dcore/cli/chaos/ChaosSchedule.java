@@ -1,10 +1,10 @@
 package dev.dcore.cli.chaos;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.chaos.Link;
 import dev.dcore.kernel.internal.recipes.Majority;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.chaos.FaultKind;
 import java.time.Duration;
 import java.util.ArrayList;

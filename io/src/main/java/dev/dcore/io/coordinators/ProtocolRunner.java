@@ -1,9 +1,9 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.io.internal.platform.InlineReplies;
+import dev.dcore.kernel.base.EffectQueue;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.internal.base.EffectQueue;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.recipes.locks.Claim;
 import dev.dcore.kernel.internal.recipes.locks.HolderEffect;
 import dev.dcore.kernel.internal.recipes.locks.HolderInput;

@@ -2,7 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.io.internal.retry.Uninterruptibly;
-import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.internal.recipes.locks.Claim;
 import dev.dcore.kernel.internal.recipes.locks.HolderInput;
 import dev.dcore.kernel.internal.recipes.locks.Session;

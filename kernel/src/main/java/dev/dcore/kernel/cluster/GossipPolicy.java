@@ -1,7 +1,7 @@
 package dev.dcore.kernel.cluster;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import java.util.List;
 
 /// Chooses the peers that get a node's membership updates in a round of gossip. A service installs

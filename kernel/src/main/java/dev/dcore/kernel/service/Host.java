@@ -1,6 +1,7 @@
 package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
@@ -8,7 +9,6 @@ import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.tracing.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.MessageTable;
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.storage.JournalRule;
 import dev.dcore.kernel.persistence.state.ByteWrites;
@@ -20,8 +22,6 @@ import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

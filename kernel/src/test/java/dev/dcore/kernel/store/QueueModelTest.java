@@ -2,11 +2,11 @@ package dev.dcore.kernel.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.store.queue.Jobs;
 import dev.dcore.kernel.internal.store.queue.QueueCommand;
 import dev.dcore.kernel.internal.store.queue.QueueState;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.testing.Soak;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.dcore.kernel.testing;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.sun.management.ThreadMXBean;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

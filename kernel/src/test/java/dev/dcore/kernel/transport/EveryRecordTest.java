@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

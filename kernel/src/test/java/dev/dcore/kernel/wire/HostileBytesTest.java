@@ -3,9 +3,9 @@ package dev.dcore.kernel.wire;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.testing.Fuzzing;
 import dev.dcore.kernel.testing.Soak;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.wire;
 
 import com.google.protobuf.WireFormat;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.dcore.postgres.relay;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.postgres.server.Cluster;
 import dev.dcore.postgres.server.Image;
 import dev.dcore.postgres.server.Script;

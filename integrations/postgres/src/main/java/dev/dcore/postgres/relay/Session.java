@@ -1,7 +1,7 @@
 package dev.dcore.postgres.relay;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.postgres.server.Backend;
 import dev.dcore.postgres.server.Backend.State;
 import dev.dcore.sim.explain.spans.SessionSpans;

@@ -1,6 +1,7 @@
 package dev.dcore.io.internal.loop;
 
 import dev.dcore.io.internal.platform.MonotonicClock;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.node.KeyEdits;
@@ -19,7 +20,6 @@ import dev.dcore.kernel.internal.store.client.ClientCall;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.store.StateReader;
 import java.io.IOException;

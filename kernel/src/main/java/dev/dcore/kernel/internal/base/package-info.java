@@ -1,5 +1,4 @@
-/// Building blocks such as timers, bytes and text. Start with [Protocol], the interface of a step
-/// function.
+/// Building blocks such as assertions ([Invariant]), timers, bytes and text.
 ///
 /// Invariant: this package never depends on the code for clusters, messaging or storage.
 @NullMarked

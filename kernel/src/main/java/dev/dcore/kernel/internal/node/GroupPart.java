@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.node;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -41,7 +42,6 @@ import dev.dcore.kernel.internal.wire.Frame;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.ReadLevel;

@@ -1,11 +1,12 @@
 package dev.dcore.kernel.internal.node;
 
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.base.TimerQueue;
 import dev.dcore.kernel.internal.identity.ClusterIds;
 import dev.dcore.kernel.internal.identity.SavedIdentity;
@@ -33,7 +34,6 @@ import dev.dcore.kernel.internal.ports.NodeConfig;
 import dev.dcore.kernel.internal.ports.Ports;
 import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.internal.replica.Steps;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.util.function.Consumer;
 

@@ -1,12 +1,14 @@
 package dev.dcore.kernel.internal.node;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.internal.base.EffectQueue;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.limits.RecentSum;
 import dev.dcore.kernel.internal.identity.SavedIdentity;
@@ -40,8 +42,6 @@ import dev.dcore.kernel.internal.wire.RequestMessage;
 import dev.dcore.kernel.internal.wire.RequestMessages;
 import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;

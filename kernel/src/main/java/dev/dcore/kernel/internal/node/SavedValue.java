@@ -1,6 +1,6 @@
 package dev.dcore.kernel.internal.node;
 
-import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.internal.storage.SharedDisk;
 import dev.dcore.kernel.internal.storage.SlotFiles;
 import dev.dcore.kernel.internal.storage.SlotPair;

@@ -1,9 +1,10 @@
 package dev.dcore.kernel.internal.node;
 
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.internal.base.EffectQueue;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
 import dev.dcore.kernel.internal.ports.GroupConfig;
 import dev.dcore.kernel.internal.ports.GroupRequest;
@@ -24,7 +25,6 @@ import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateReader;

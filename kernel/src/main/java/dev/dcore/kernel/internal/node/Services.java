@@ -1,5 +1,7 @@
 package dev.dcore.kernel.internal.node;
 
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
@@ -8,7 +10,6 @@ import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.internal.base.EffectQueue;
 import dev.dcore.kernel.internal.base.TimerQueue;
 import dev.dcore.kernel.internal.membership.swim.Swim;
 import dev.dcore.kernel.internal.ports.Delivery;
@@ -19,7 +20,6 @@ import dev.dcore.kernel.internal.storage.SharedDisk;
 import dev.dcore.kernel.internal.wire.Frame;
 import dev.dcore.kernel.internal.wire.RequestMessage;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableKeys;

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.node;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -19,7 +20,6 @@ import dev.dcore.kernel.internal.store.client.ClientInput;
 import dev.dcore.kernel.internal.store.client.ClientMessage;
 import dev.dcore.kernel.internal.store.client.ClientMessages;
 import dev.dcore.kernel.internal.wire.Frame;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.internal.node;
 
-import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.internal.replica.Steps;
 import dev.dcore.kernel.internal.store.client.Client;
 import dev.dcore.kernel.internal.store.client.ClientEffect;
 import dev.dcore.kernel.internal.store.client.ClientInput;
-import dev.dcore.kernel.random.Choices;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.internal.raft;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

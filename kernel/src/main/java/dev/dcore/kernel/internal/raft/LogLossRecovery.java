@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.raft;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.Choices;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

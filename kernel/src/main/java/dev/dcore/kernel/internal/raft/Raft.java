@@ -1,14 +1,14 @@
 package dev.dcore.kernel.internal.raft;
 
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
-import dev.dcore.kernel.random.Choices;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package dev.dcore.kernel.internal.raft;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

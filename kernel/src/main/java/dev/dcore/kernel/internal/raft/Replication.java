@@ -1,12 +1,12 @@
 package dev.dcore.kernel.internal.raft;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.internal.replica;
 
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
 
 /// Decides when a checkpoint (a snapshot of the state on disk) is due, and when appends must wait
 /// for one. The *interval* between checkpoints is measured in bytes of logged entries. All sizes

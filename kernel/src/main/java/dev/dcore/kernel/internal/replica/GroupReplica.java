@@ -1,9 +1,10 @@
 package dev.dcore.kernel.internal.replica;
 
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.internal.base.EffectQueue;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.Occupancy;
 import dev.dcore.kernel.internal.base.TimerQueue;
@@ -33,7 +34,6 @@ import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import java.util.List;

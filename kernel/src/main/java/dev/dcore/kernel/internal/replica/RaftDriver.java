@@ -1,12 +1,12 @@
 package dev.dcore.kernel.internal.replica;
 
-import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.internal.base.TimerQueue;
 import dev.dcore.kernel.internal.raft.Raft;
 import dev.dcore.kernel.internal.raft.RaftEffect;
 import dev.dcore.kernel.internal.raft.RaftInput;
 import dev.dcore.kernel.internal.raft.RaftTimer;
-import dev.dcore.kernel.random.Choices;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.replica;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
@@ -13,7 +14,6 @@ import dev.dcore.kernel.internal.store.client.ClientCall;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
-import dev.dcore.kernel.random.Choices;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package dev.dcore.kernel.internal.replica;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.raft.RaftMessage;
 import dev.dcore.kernel.internal.storage.checkpoint.ChunkFormat;
 import dev.dcore.kernel.internal.wire.Frame;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.internal.replica;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.SharedDisk;
 import dev.dcore.kernel.internal.storage.checkpoint.ChunkFormat;
 import dev.dcore.kernel.persistence.Disk;
@@ -7,8 +9,6 @@ import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

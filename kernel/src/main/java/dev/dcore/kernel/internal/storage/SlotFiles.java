@@ -1,7 +1,7 @@
 package dev.dcore.kernel.internal.storage;
 
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 

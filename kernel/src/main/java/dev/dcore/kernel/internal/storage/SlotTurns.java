@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.storage;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /// A best-effort durable value, written alternately to two checksummed files, the *slots*

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.internal.storage;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.storage.SlotPairEffect;
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;

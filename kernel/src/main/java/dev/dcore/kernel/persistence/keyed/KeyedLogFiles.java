@@ -1,7 +1,7 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;

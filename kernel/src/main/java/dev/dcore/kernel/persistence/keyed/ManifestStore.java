@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.keyed;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.storage.SlotPair;
 import dev.dcore.kernel.internal.storage.SlotPairEffect;

@@ -3,8 +3,8 @@ package dev.dcore.kernel.internal.base;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

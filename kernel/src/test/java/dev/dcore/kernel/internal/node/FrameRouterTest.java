@@ -2,6 +2,7 @@ package dev.dcore.kernel.internal.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -10,7 +11,6 @@ import dev.dcore.kernel.internal.membership.swim.DecodedClaim;
 import dev.dcore.kernel.internal.membership.swim.Swim;
 import dev.dcore.kernel.internal.wire.Seals;
 import dev.dcore.kernel.internal.wire.Transport;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.util.HashSet;
 import java.util.List;

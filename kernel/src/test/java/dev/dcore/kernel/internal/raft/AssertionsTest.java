@@ -8,10 +8,10 @@ import static dev.dcore.kernel.internal.raft.DrivenRaft.entry;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.Choices;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;

@@ -1,9 +1,9 @@
 package dev.dcore.kernel.internal.raft;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.List;
 

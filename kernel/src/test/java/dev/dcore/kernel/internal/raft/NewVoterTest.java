@@ -2,11 +2,11 @@ package dev.dcore.kernel.internal.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.random.Choices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

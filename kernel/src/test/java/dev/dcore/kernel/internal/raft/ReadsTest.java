@@ -5,9 +5,9 @@ import static dev.dcore.kernel.internal.raft.DrivenRaft.SELF;
 import static dev.dcore.kernel.internal.raft.DrivenRaft.TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.random.Choices;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,9 +7,9 @@ import static dev.dcore.kernel.internal.raft.DrivenRaft.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
-import dev.dcore.kernel.random.Choices;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

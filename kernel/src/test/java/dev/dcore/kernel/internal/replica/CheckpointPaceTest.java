@@ -3,7 +3,7 @@ package dev.dcore.kernel.internal.replica;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import org.junit.jupiter.api.Test;
 
 final class CheckpointPaceTest {

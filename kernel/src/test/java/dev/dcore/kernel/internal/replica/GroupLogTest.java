@@ -2,13 +2,13 @@ package dev.dcore.kernel.internal.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Abilities;
 import dev.dcore.kernel.internal.raft.Ballot;
 import dev.dcore.kernel.internal.raft.RaftMessage;
 import dev.dcore.kernel.internal.storage.log.Log;
 import dev.dcore.kernel.persistence.log.LogConfig;
-import dev.dcore.kernel.random.Choices;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import static dev.dcore.kernel.internal.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.store.etcd.EtcdMessages;
 import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
 import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Compare;
@@ -12,8 +14,6 @@ import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Range;
 import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Txn;
 import dev.dcore.kernel.internal.store.etcd.EtcdResponse;
 import dev.dcore.kernel.internal.store.etcd.KeyValue;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.testing.Soak;

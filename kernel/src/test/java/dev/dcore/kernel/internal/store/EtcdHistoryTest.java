@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.store.etcd.EtcdError;
 import dev.dcore.kernel.internal.store.etcd.EtcdRequest;
 import dev.dcore.kernel.internal.store.etcd.EtcdRequest.Compare;
@@ -18,8 +20,6 @@ import dev.dcore.kernel.internal.store.watch.FeedMessages.Join;
 import dev.dcore.kernel.internal.store.watch.FeedMessages.Notice;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvOp;

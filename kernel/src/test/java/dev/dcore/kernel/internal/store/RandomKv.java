@@ -2,8 +2,8 @@ package dev.dcore.kernel.internal.store;
 
 import static dev.dcore.kernel.store.KvModel.bytes;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;

@@ -3,6 +3,8 @@ package dev.dcore.kernel.persistence.keyed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.DeadRatioPlanner;
@@ -13,8 +15,6 @@ import dev.dcore.kernel.persistence.compaction.SegmentStats;
 import dev.dcore.kernel.persistence.compaction.SizeTieredPlanner;
 import dev.dcore.kernel.persistence.compaction.TimeWindowPlanner;
 import dev.dcore.kernel.persistence.compaction.WholePlanner;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

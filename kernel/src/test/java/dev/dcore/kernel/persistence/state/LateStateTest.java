@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.contracts.StateStoreContract;
 import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

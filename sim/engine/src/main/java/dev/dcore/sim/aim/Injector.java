@@ -1,6 +1,6 @@
 package dev.dcore.sim.aim;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.aim.Selection.Strike;
 import dev.dcore.sim.aim.Tuning.Range;
 import dev.dcore.sim.chaos.FaultChoice;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.aim;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.runtime.Simulation;
 
 /// One fault at one place, and when the run has visited it.

@@ -1,8 +1,8 @@
 package dev.dcore.sim.chaos;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.chaos;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.Fault;

@@ -2,9 +2,9 @@ package dev.dcore.sim.crash;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.persistence.PowerLoss;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.time.EventQueue;

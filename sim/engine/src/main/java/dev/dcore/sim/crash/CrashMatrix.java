@@ -1,8 +1,8 @@
 package dev.dcore.sim.crash;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.persistence.DiskDamage;
 import dev.dcore.sim.persistence.PowerLoss;
 import dev.dcore.sim.persistence.SimDisk;

@@ -1,10 +1,10 @@
 package dev.dcore.sim.crdt;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.crdt.Crdt;
 import dev.dcore.kernel.crdt.Writer;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.node.Codec;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.experiment;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.history.Operation;
 import dev.dcore.sim.runtime.Simulation;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.experiment;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.util.Arrays;
 
 /// Generates the requests of a load test. Keys follow a Zipf distribution: the probability of key k

@@ -3,7 +3,7 @@ package dev.dcore.sim.files;
 import static dev.dcore.sim.files.FileTree.parent;
 import static dev.dcore.sim.files.FileTree.prefix;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.threads.Carrier;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.files;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.SimDisk;
 import java.nio.file.FileStore;

@@ -14,7 +14,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.threads.Stacks;
 import java.io.FileDescriptor;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.runtime.RunChoices;
 
 /// One run of a property test: its seed and the random choices that determine it. Confined to one

@@ -1,7 +1,7 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.aim.AimedFaults;
 import dev.dcore.sim.runtime.Preemption;
 import java.time.temporal.ChronoField;

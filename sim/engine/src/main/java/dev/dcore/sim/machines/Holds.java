@@ -1,7 +1,7 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.time.EventQueue;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;

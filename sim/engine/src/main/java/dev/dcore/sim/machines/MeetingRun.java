@@ -1,7 +1,7 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.machines.PendingTimeouts.Timeout;
 import dev.dcore.sim.machines.TestCalls.Call;
 import dev.dcore.sim.runtime.Preemption;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.base.Decimals;
 import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.runtime.Preemption;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.threads.SimThread;
 
 /// The strategy that interleaves runnable threads finely, however often their code has run. Each

@@ -1,10 +1,10 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.loading.ClassPath;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.time.Event;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.threads.SimThread;
 import java.time.Duration;
 import java.util.List;

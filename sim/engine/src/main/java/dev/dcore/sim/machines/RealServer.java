@@ -1,7 +1,7 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.monitoring.events.Unexplored;
 import dev.dcore.sim.monitoring.evidence.Count;
 import dev.dcore.sim.sockets.Connection;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 
 /// A place in the code at which the threads of one process can be preempted.
 final class Site {

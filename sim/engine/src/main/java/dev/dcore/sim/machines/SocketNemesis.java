@@ -5,7 +5,7 @@ import static dev.dcore.sim.chaos.FaultKind.DNS_FAILURE;
 import static dev.dcore.sim.chaos.FaultKind.IDLE_DROP;
 import static dev.dcore.sim.chaos.FaultKind.SLOW_DNS;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.aim.RandomFaultFilter;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;

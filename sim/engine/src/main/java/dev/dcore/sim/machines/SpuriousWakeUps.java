@@ -1,8 +1,8 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.SimThread;

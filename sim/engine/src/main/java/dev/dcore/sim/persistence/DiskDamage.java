@@ -1,9 +1,9 @@
 package dev.dcore.sim.persistence;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntUnaryOperator;

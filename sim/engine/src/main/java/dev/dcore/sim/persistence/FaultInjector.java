@@ -1,7 +1,7 @@
 package dev.dcore.sim.persistence;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.persistence;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 
 /// A [PowerLoss] that decides at random which unsynced changes survive. Each power loss first picks
 /// its own loss probabilities. A fixed probability per sector would almost never produce the

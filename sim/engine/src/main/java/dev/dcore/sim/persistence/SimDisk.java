@@ -1,11 +1,11 @@
 package dev.dcore.sim.persistence;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.persistence.SimFile.Change;
 import dev.dcore.sim.time.EventQueue;

@@ -1,11 +1,11 @@
 package dev.dcore.sim.persistence;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.random.Choice;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated storage engine for a state machine's data, which stands in for RocksDB. A crash

@@ -1,6 +1,6 @@
 package dev.dcore.sim.persistence;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

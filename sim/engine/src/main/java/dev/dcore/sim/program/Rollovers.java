@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;

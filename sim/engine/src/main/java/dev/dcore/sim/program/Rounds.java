@@ -1,7 +1,7 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.monitoring.events.Caveat;

@@ -2,8 +2,8 @@ package dev.dcore.sim.program;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.sim.chaos.FaultKind;

@@ -2,6 +2,7 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.identity.NodeId;
@@ -23,7 +24,6 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;

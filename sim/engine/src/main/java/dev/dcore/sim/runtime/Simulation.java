@@ -1,6 +1,7 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -14,7 +15,6 @@ import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.internal.replica.GroupTrace;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.base.Decimals;
 import dev.dcore.sim.costs.Costs;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.scenario;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.BitSet;

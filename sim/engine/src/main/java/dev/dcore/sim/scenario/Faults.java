@@ -2,8 +2,8 @@ package dev.dcore.sim.scenario;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;

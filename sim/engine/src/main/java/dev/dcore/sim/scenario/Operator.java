@@ -1,7 +1,7 @@
 package dev.dcore.sim.scenario;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.scenario;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;

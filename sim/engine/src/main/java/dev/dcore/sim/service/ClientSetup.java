@@ -1,7 +1,7 @@
 package dev.dcore.sim.service;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.history.SequentialModel;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.service;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.check.model.Answers;
 import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.history.GrowingHistory;

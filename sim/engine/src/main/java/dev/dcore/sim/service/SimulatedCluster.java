@@ -2,6 +2,8 @@ package dev.dcore.sim.service;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.ports.Command;
@@ -11,8 +13,6 @@ import dev.dcore.kernel.internal.ports.IdentityFiles;
 import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.UserMachine;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;

@@ -1,5 +1,6 @@
 package dev.dcore.sim.service;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
@@ -8,7 +9,6 @@ import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableKeys;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.sockets;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.time.EventQueue;
 import dev.dcore.sim.transport.LinkProfile;

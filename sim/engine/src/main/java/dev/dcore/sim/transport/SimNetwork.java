@@ -1,12 +1,12 @@
 package dev.dcore.sim.transport;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.kernel.internal.wire.Transport;
 import dev.dcore.kernel.internal.wire.TransportEvent;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.costs.Hardware;

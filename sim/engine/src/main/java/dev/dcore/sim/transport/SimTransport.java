@@ -1,8 +1,8 @@
 package dev.dcore.sim.transport;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.wire.Transport;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.dcore.sim.contracts;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.contracts.DiskContract;
 import dev.dcore.kernel.contracts.DiskHarness;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.persistence.SimDisk;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.contracts;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.contracts.TransportEndpoint;
 import dev.dcore.kernel.contracts.TransportHarness;
 import dev.dcore.kernel.internal.wire.TransportEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.transport.Endpoint;
 import dev.dcore.sim.transport.SimNetwork;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;

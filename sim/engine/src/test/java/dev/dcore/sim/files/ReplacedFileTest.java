@@ -3,7 +3,7 @@ package dev.dcore.sim.files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.internal.disk.PrivateFiles;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.DiskEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.runtime.RunChoices;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,10 +2,10 @@ package dev.dcore.sim.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.DiskFile;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.time.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.dcore.sim.persistence;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.state.ByteWrites;
-import dev.dcore.kernel.random.Choices;
 import org.junit.jupiter.api.Test;
 
 final class SimStateTest {

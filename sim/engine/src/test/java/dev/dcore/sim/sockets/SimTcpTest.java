@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.io.internal.net.Loop;
 import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.io.internal.platform.Tcp;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.time.EventQueue;
 import dev.dcore.sim.transport.LinkProfile;
 import dev.dcore.sim.transport.SimNetwork;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.aggregation;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.internal.protocols.aggregation.Aggregation;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.runtime.RunChoices;

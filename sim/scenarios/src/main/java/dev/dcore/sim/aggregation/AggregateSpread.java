@@ -1,11 +1,11 @@
 package dev.dcore.sim.aggregation;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.protocols.aggregation.Aggregation;
 import dev.dcore.kernel.internal.protocols.aggregation.Series;
 import dev.dcore.kernel.internal.protocols.aggregation.Summary;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.measure.MeasuredCluster;
 import dev.dcore.sim.measure.Traffic;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,12 +1,12 @@
 package dev.dcore.sim.aggregation;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.Tag;
 import dev.dcore.kernel.internal.membership.topology.Zone;
 import dev.dcore.kernel.internal.ports.Command;
 import dev.dcore.kernel.internal.protocols.aggregation.Aggregation;
 import dev.dcore.kernel.internal.protocols.aggregation.Summary;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.List;

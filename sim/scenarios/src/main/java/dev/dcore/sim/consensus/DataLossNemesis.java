@@ -1,12 +1,12 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.internal.raft.Role;
 import dev.dcore.kernel.internal.replica.BallotSlots;
 import dev.dcore.kernel.internal.replica.GroupTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.persistence.DiskDamage;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.runtime.SimProcess;

@@ -1,13 +1,13 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.raft.Configuration;
 import dev.dcore.kernel.internal.raft.Entry;
 import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.internal.raft.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Faults;

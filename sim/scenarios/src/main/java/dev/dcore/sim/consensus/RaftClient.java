@@ -1,13 +1,13 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
 import dev.dcore.kernel.internal.ports.GroupRequest;
 import dev.dcore.kernel.internal.store.ClientReply;
 import dev.dcore.kernel.internal.store.Operation;
 import dev.dcore.kernel.internal.store.client.ClientCall;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.SessionId;
 import dev.dcore.sim.history.KeyValueModel;

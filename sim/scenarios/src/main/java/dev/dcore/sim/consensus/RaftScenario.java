@@ -1,6 +1,8 @@
 package dev.dcore.sim.consensus;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.ports.GroupConfig;
 import dev.dcore.kernel.internal.ports.IdentityFiles;
@@ -13,8 +15,6 @@ import dev.dcore.kernel.internal.store.SessionLimits;
 import dev.dcore.kernel.internal.store.watch.WatchLimits;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.overload.Slowness;

@@ -1,10 +1,10 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Faults;

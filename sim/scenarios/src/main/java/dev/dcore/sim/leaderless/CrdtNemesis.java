@@ -1,13 +1,13 @@
 package dev.dcore.sim.leaderless;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.internal.membership.former.WriteOff;
 import dev.dcore.kernel.internal.membership.swim.Swim;
 import dev.dcore.kernel.internal.ports.NodeConfig;
 import dev.dcore.kernel.internal.protocols.crdt.Questions;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;

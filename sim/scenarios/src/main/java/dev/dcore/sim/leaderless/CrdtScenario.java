@@ -1,7 +1,7 @@
 package dev.dcore.sim.leaderless;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.runtime.RunChoices;

@@ -1,5 +1,6 @@
 package dev.dcore.sim.leaderless;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.internal.base.Bytes;
@@ -9,7 +10,6 @@ import dev.dcore.kernel.internal.protocols.crdt.Leaderless;
 import dev.dcore.kernel.internal.protocols.crdt.LeaderlessConfig;
 import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import dev.dcore.kernel.internal.protocols.crdt.Status;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.measure.MeasuredCluster;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

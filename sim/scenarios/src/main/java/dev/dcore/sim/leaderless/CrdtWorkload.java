@@ -1,13 +1,13 @@
 package dev.dcore.sim.leaderless;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.internal.protocols.crdt.Change;
 import dev.dcore.kernel.internal.protocols.crdt.Entry;
 import dev.dcore.kernel.internal.protocols.crdt.ObjectId;
 import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import dev.dcore.kernel.internal.protocols.crdt.Status;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crdt.Session;
 import dev.dcore.sim.crdt.Update;
 import dev.dcore.sim.leaderless.Data.Row;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.measure;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;

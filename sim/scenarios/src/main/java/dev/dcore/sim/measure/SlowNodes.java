@@ -1,8 +1,8 @@
 package dev.dcore.sim.measure;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;

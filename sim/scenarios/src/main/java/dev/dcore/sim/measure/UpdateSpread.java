@@ -1,12 +1,12 @@
 package dev.dcore.sim.measure;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.Tag;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.ports.Command;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.transport.LinkProfile;
 import dev.dcore.sim.transport.NetworkTap;

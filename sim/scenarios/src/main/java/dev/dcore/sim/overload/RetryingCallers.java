@@ -1,8 +1,8 @@
 package dev.dcore.sim.overload;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
-import dev.dcore.kernel.random.Choice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.product;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.Node;
 import dev.dcore.sim.program.Simulated;

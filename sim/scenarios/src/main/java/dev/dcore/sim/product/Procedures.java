@@ -1,10 +1,10 @@
 package dev.dcore.sim.product;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Group;

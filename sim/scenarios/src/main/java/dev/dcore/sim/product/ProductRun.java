@@ -1,9 +1,9 @@
 package dev.dcore.sim.product;
 
 import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.internal.base.limits.MemoryBudget;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;

@@ -2,9 +2,9 @@ package dev.dcore.sim.product;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.limits.MemoryBudget;
 import dev.dcore.kernel.internal.raft.Role;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.node.Dcore;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.overload.Slowness;

@@ -2,7 +2,7 @@ package dev.dcore.sim.product;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.node.Node;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.overload.RecoveryChecker;

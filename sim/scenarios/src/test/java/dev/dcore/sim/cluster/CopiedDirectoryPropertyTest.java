@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
@@ -11,7 +12,6 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.internal.membership.swim.Swim;
 import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.kernel.internal.ports.NodeConfig;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;

@@ -3,6 +3,7 @@ package dev.dcore.sim.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.identity.Metadata;
@@ -20,7 +21,6 @@ import dev.dcore.kernel.internal.wire.Frames;
 import dev.dcore.kernel.internal.wire.Transport;
 import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.wire.MessageDraws;
 import dev.dcore.sim.junit.Seeds;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
@@ -19,7 +20,6 @@ import dev.dcore.kernel.internal.ports.IdentityFiles;
 import dev.dcore.kernel.internal.ports.NodeConfig;
 import dev.dcore.kernel.internal.ports.RuntimeTrace;
 import dev.dcore.kernel.internal.storage.SlotPair;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
 import dev.dcore.kernel.internal.ports.GroupRequest;
 import dev.dcore.kernel.internal.store.ClientReply;
@@ -11,8 +13,6 @@ import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.store.Operation;
 import dev.dcore.kernel.internal.store.client.ClientCall;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;

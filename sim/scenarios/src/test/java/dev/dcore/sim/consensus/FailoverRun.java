@@ -1,9 +1,9 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.internal.raft.RaftTrace;
 import dev.dcore.kernel.internal.raft.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;

@@ -3,6 +3,8 @@ package dev.dcore.sim.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Slice;
 import dev.dcore.kernel.internal.ports.GroupRequest;
@@ -20,8 +22,6 @@ import dev.dcore.kernel.internal.wire.Transport;
 import dev.dcore.kernel.internal.wire.TransportEvent;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.SessionId;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.wire.MessageDraws;

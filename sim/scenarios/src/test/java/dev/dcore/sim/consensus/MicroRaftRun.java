@@ -1,5 +1,7 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
 import dev.dcore.kernel.internal.ports.GroupRequest;
 import dev.dcore.kernel.internal.raft.RaftTrace;
@@ -9,8 +11,6 @@ import dev.dcore.kernel.internal.store.Operation;
 import dev.dcore.kernel.internal.store.ReplicatedState;
 import dev.dcore.kernel.internal.store.client.ClientCall;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.sim.monitoring.TraceHash;
 import dev.dcore.sim.runtime.RunChoices;

@@ -1,5 +1,6 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.internal.ports.Command;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
@@ -9,7 +10,6 @@ import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;

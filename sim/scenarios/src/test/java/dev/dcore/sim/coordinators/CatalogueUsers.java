@@ -1,9 +1,9 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.internal.recipes.catalogue.CatalogueKeys;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.node.Catalogue;

@@ -3,7 +3,7 @@ package dev.dcore.sim.coordinators;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Setting;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.sim.time.EventQueue;

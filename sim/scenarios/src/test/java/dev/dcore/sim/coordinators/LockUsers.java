@@ -4,7 +4,7 @@ import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.node.NodeFailed;

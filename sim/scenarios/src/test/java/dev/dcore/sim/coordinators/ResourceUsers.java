@@ -1,12 +1,12 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.Tag;
 import dev.dcore.kernel.internal.recipes.resources.Inventory.Kept;
 import dev.dcore.kernel.internal.recipes.resources.Resource;
 import dev.dcore.kernel.internal.recipes.resources.ResourceKeys;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.resources.ResourceType;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.internal.base.EffectQueue;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.internal.recipes.locks.WatchResume;
 import dev.dcore.kernel.internal.recipes.locks.WatchResume.Effect;
 import dev.dcore.kernel.internal.recipes.locks.WatchResume.Input;

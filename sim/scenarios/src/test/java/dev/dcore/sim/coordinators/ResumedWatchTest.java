@@ -3,8 +3,8 @@ package dev.dcore.sim.coordinators;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvMutation;

@@ -1,8 +1,8 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.machines.World;

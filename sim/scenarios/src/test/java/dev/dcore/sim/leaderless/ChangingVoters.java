@@ -3,11 +3,11 @@ package dev.dcore.sim.leaderless;
 import static dev.dcore.kernel.crdt.Consistency.MAJORITY;
 import static dev.dcore.sim.leaderless.Trio.MAP;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import dev.dcore.kernel.internal.replica.voters.VoterList;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;

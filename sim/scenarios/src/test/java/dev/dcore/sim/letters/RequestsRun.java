@@ -1,11 +1,11 @@
 package dev.dcore.sim.letters;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.internal.protocols.rpc.Letter;
 import dev.dcore.kernel.internal.protocols.rpc.Messenger;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.service.Service;

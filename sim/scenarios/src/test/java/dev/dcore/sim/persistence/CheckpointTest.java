@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.checkpoint.CheckpointEffect;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Sample;
 import dev.dcore.sim.time.EventQueue;

@@ -2,6 +2,8 @@ package dev.dcore.sim.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.checkpoint.CheckpointConfig;
 import dev.dcore.kernel.internal.storage.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.internal.storage.checkpoint.CheckpointInput;
@@ -12,8 +14,6 @@ import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.time.EventQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.dcore.sim.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.DeadRatioPlanner;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
@@ -12,7 +13,6 @@ import dev.dcore.kernel.persistence.compaction.TimeWindowPlanner;
 import dev.dcore.kernel.persistence.compaction.WholePlanner;
 import dev.dcore.kernel.persistence.keyed.KeyedLogEffect;
 import dev.dcore.kernel.persistence.keyed.KeyedLogInput;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.dcore.sim.persistence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
@@ -14,7 +15,6 @@ import dev.dcore.kernel.persistence.keyed.KeyedLogEffect;
 import dev.dcore.kernel.persistence.keyed.KeyedLogFiles;
 import dev.dcore.kernel.persistence.keyed.KeyedLogInput;
 import dev.dcore.kernel.persistence.keyed.LogIdentity;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.time.EventQueue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

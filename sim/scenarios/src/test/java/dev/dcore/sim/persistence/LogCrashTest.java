@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.internal.storage.log.LogFiles;
 import dev.dcore.kernel.internal.storage.log.LogInput;
@@ -16,8 +18,6 @@ import dev.dcore.kernel.persistence.log.LogIdentity;
 import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.time.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;

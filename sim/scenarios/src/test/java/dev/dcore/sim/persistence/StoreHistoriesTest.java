@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
 import dev.dcore.kernel.internal.ports.GroupRequest;
 import dev.dcore.kernel.internal.storage.checkpoint.CheckpointConfig;
 import dev.dcore.kernel.internal.store.ClientReply;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.dcore.sim.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
 import dev.dcore.kernel.internal.ports.GroupConfig;
@@ -26,7 +27,6 @@ import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;

@@ -3,7 +3,7 @@ package dev.dcore.sim.product;
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
 import dev.dcore.io.internal.security.Authority;
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.node.Node;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.machines.World;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.internal.recipes.reconciliation.Copies;
 import dev.dcore.kernel.internal.recipes.reconciliation.Copy;
 import dev.dcore.kernel.internal.recipes.reconciliation.Decision;
@@ -14,7 +15,6 @@ import dev.dcore.kernel.internal.recipes.reconciliation.WriteTimes;
 import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;

@@ -1,5 +1,6 @@
 package dev.dcore.sim.searched;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
@@ -9,7 +10,6 @@ import dev.dcore.kernel.internal.raft.Configuration;
 import dev.dcore.kernel.internal.replica.bootstrap.Founding;
 import dev.dcore.kernel.internal.replica.bootstrap.Surroundings;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableKeys;

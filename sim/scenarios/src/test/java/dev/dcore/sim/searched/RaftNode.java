@@ -1,5 +1,6 @@
 package dev.dcore.sim.searched;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -15,7 +16,6 @@ import dev.dcore.kernel.internal.raft.RaftConfig;
 import dev.dcore.kernel.internal.raft.RaftEffect;
 import dev.dcore.kernel.internal.raft.RaftInput;
 import dev.dcore.kernel.internal.raft.RaftTimer;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package dev.dcore.sim.searched;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -14,7 +15,6 @@ import dev.dcore.kernel.internal.membership.stable.StableInput;
 import dev.dcore.kernel.internal.membership.stable.StableMessage;
 import dev.dcore.kernel.internal.membership.stable.StableTimer;
 import dev.dcore.kernel.internal.membership.stable.ViewFactory;
-import dev.dcore.kernel.random.Choices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.dcore.kernel.internal.membership.events;
 
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.wire.Frame;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;

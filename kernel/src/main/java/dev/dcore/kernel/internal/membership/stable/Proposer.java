@@ -1,10 +1,10 @@
 package dev.dcore.kernel.internal.membership.stable;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Cut;
 import dev.dcore.kernel.cluster.StableMember;
 import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.random.Choice;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,17 +1,17 @@
 package dev.dcore.kernel.internal.membership.stable;
 
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.cluster.Cut;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.membership.Members;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choices;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

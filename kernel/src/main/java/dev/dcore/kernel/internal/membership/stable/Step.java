@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.membership.stable;
 
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.membership.Members;
 
 /// The context of one call of [Stable#step]. It holds the current time, the member list of the

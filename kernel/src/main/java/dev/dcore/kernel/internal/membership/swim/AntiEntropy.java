@@ -1,5 +1,7 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
@@ -7,8 +9,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.membership.MembersSnapshot;
 import dev.dcore.kernel.internal.membership.SeedList;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;
 import java.util.ArrayList;

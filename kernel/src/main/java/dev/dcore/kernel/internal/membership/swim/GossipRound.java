@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.random.Choice;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.internal.wire.Frame;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 
 /// Sends queued rumors (news about members) in dedicated datagrams, as HashiCorp's memberlist does.
 /// This spreads them faster than piggybacking on pings alone. In each *round*, the rumors are sent

@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -9,7 +10,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.Occupancy;
 import dev.dcore.kernel.internal.membership.swim.Accusation.Verdict;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.transport.Address;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.membership.topology.PeerPaths;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

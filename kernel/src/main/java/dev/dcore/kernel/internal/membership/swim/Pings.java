@@ -1,11 +1,11 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.membership.topology.PeerPaths;
 import dev.dcore.kernel.internal.wire.Frame;
-import dev.dcore.kernel.random.BuggifyPoint;
-import dev.dcore.kernel.random.Choices;
 
 /// Builds SWIM's pings and acks, and assigns their sequence numbers. Each message carries two
 /// hashes that let peers notice disagreements: the *digest* of SWIM's member list, and the *mark*

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.random.Choice;
 import java.util.Arrays;
 import java.util.function.Supplier;
 

@@ -1,13 +1,13 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.kernel.internal.membership.topology.Coordinate;
 import dev.dcore.kernel.internal.membership.topology.PeerPaths;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.util.ArrayList;
 import java.util.List;

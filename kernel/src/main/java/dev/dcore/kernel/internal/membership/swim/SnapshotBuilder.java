@@ -1,10 +1,10 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.membership.MembersSnapshot;
-import dev.dcore.kernel.random.Choice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.internal.membership.swim;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.transport.Address;
 
 /// The context of one call of [Swim#step]. It holds the current time, and collects the effects that

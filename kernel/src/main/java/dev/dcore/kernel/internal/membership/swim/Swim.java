@@ -1,5 +1,9 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
@@ -11,16 +15,12 @@ import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.Occupancy;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.membership.Members;
 import dev.dcore.kernel.internal.membership.MembersSnapshot;
 import dev.dcore.kernel.internal.membership.SeedList;
 import dev.dcore.kernel.internal.membership.topology.PeerPaths;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.membership.swim;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -10,7 +11,6 @@ import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.membership.MembersSnapshot;
 import dev.dcore.kernel.internal.membership.swim.Accusation.Verdict;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static dev.dcore.kernel.internal.protocols.channels.OutboxKeys.DEAD;
 import static dev.dcore.kernel.internal.protocols.channels.OutboxKeys.UNSURE;
 import static dev.dcore.kernel.internal.protocols.channels.OutboxKeys.WAITING;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -16,7 +17,6 @@ import dev.dcore.kernel.internal.protocols.channels.Route.Batch;
 import dev.dcore.kernel.internal.protocols.channels.Shipment.Receipt;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.persistence.state.Entry;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.DeadLetter;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.DurableKeys.Edit;

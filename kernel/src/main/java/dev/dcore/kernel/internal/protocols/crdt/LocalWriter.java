@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.protocols.crdt;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
@@ -11,7 +12,6 @@ import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.kernel.internal.protocols.crdt.Message.Envelope;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.Host;
 import java.util.ArrayList;
 import java.util.Comparator;

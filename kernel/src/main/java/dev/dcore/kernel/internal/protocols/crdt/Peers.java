@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.protocols.crdt;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -9,7 +10,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.protocols.crdt.Message.Envelope;
 import dev.dcore.kernel.internal.wire.RequestMessage;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Outcome;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.internal.protocols.secrets;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.kernel.internal.membership.SpanningTree;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import java.time.Duration;

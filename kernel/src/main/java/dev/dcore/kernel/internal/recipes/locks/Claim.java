@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.recipes.locks;
 
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.internal.base.Effects;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.kernel.persistence.state.KeyRange;

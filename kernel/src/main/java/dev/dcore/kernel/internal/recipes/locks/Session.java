@@ -1,7 +1,7 @@
 package dev.dcore.kernel.internal.recipes.locks;
 
-import dev.dcore.kernel.internal.base.Effects;
-import dev.dcore.kernel.internal.base.Protocol;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;

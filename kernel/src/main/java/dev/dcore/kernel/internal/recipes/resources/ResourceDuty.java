@@ -1,7 +1,7 @@
 package dev.dcore.kernel.internal.recipes.resources;
 
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.internal.base.Effects;
 import dev.dcore.kernel.internal.recipes.locks.Duty;
 import dev.dcore.kernel.internal.store.GrantDelay;
 import dev.dcore.kernel.resources.Strategy;

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.replica.bootstrap;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -16,7 +17,6 @@ import dev.dcore.kernel.internal.replica.restore.Era;
 import dev.dcore.kernel.internal.replica.restore.StagedRestore;
 import dev.dcore.kernel.internal.replica.voters.VoterList;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.DurableValue;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Outcome;

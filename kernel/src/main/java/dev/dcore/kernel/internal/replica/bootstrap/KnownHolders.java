@@ -1,12 +1,12 @@
 package dev.dcore.kernel.internal.replica.bootstrap;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.DurableValue;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.internal.replica.bootstrap;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.membership.Flag;
 import dev.dcore.kernel.internal.replica.bootstrap.KnownHolders.Holder;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.Host;
 import java.util.ArrayList;
 import java.util.Comparator;

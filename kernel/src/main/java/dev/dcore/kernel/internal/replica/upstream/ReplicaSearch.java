@@ -2,6 +2,7 @@ package dev.dcore.kernel.internal.replica.upstream;
 
 import static dev.dcore.kernel.internal.replica.upstream.LinkMessages.KEEP_ALIVE_NANOS;
 
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -12,7 +13,6 @@ import dev.dcore.kernel.internal.base.limits.Handshakes;
 import dev.dcore.kernel.internal.membership.Flag;
 import dev.dcore.kernel.internal.replica.restore.StoreEra;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
-import dev.dcore.kernel.random.Choice;
 import dev.dcore.kernel.service.DurableValue;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;

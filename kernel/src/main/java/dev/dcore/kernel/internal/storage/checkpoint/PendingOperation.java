@@ -1,6 +1,6 @@
 package dev.dcore.kernel.internal.storage.checkpoint;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.persistence.DiskOperation;
 import org.jspecify.annotations.Nullable;

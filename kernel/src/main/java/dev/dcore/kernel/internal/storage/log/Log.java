@@ -1,8 +1,8 @@
 package dev.dcore.kernel.internal.storage.log;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.internal.base.Invariant;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.DiskOperation;
 import dev.dcore.kernel.persistence.log.LogConfig;

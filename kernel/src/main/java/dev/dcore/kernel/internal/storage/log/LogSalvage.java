@@ -1,6 +1,6 @@
 package dev.dcore.kernel.internal.storage.log;
 
-import dev.dcore.kernel.internal.base.Effects;
+import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.internal.storage.LogSizes;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.log.LogConfig;

@@ -1,10 +1,12 @@
 package dev.dcore.kernel.internal.store.client;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.internal.base.Effects;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.internal.base.limits.Admission;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.kernel.internal.base.limits.CongestionWindow;
@@ -12,8 +14,6 @@ import dev.dcore.kernel.internal.store.ClientReply;
 import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.kernel.internal.store.Operation;
 import dev.dcore.kernel.internal.store.client.ClientOperation.Kind;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ReadLevel;

@@ -4,12 +4,12 @@ import static dev.dcore.kernel.internal.membership.stable.WeakView.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

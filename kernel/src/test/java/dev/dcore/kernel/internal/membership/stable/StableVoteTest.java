@@ -3,13 +3,13 @@ package dev.dcore.kernel.internal.membership.stable;
 import static dev.dcore.kernel.internal.membership.stable.WeakView.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Cut;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.StableMember;
 import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
@@ -11,7 +12,6 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.internal.membership.MembersSnapshot;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;
 import java.util.ArrayList;

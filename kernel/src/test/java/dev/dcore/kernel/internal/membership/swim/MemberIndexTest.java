@@ -3,11 +3,11 @@ package dev.dcore.kernel.internal.membership.swim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Mix;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

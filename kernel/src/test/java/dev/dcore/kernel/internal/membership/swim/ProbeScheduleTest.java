@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.dcore.kernel.internal.protocols.crdt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.kernel.internal.protocols.crdt.DigestTree.Range;
 import dev.dcore.kernel.internal.protocols.crdt.DigestTree.Summary;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

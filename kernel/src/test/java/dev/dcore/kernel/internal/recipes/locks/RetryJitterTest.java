@@ -2,9 +2,9 @@ package dev.dcore.kernel.internal.recipes.locks;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.base.Bytes;
-import dev.dcore.kernel.internal.base.Protocol;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.Guarantees;
 import java.time.Duration;

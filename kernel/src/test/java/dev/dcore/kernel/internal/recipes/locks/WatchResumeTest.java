@@ -3,11 +3,11 @@ package dev.dcore.kernel.internal.recipes.locks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.recipes.locks.WatchResume.Effect;
 import dev.dcore.kernel.internal.recipes.locks.WatchResume.Input;
 import dev.dcore.kernel.internal.store.watch.WatchLimits;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.WatchNotice;

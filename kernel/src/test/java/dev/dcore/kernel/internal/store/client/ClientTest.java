@@ -3,11 +3,11 @@ package dev.dcore.kernel.internal.store.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.store.ClientReply;
 import dev.dcore.kernel.internal.store.Operation;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Outcome;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ReadLevel;

@@ -2,9 +2,9 @@ package dev.dcore.kernel.internal.store.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.store.AppliedMachine;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.StoreLimits;
 import java.util.ArrayList;
 import java.util.Collections;

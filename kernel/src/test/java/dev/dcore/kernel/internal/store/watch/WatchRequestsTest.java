@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.store.Operation;
@@ -20,8 +22,6 @@ import dev.dcore.kernel.internal.store.watch.FeedMessages.Reached;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvChange;

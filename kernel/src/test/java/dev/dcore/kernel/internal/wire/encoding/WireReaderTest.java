@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.Slice;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;

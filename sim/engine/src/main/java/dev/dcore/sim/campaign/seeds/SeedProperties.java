@@ -1,8 +1,8 @@
 package dev.dcore.sim.campaign.seeds;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.kernel.internal.base.TypedSpan;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.base.Warnings;
 import java.nio.charset.StandardCharsets;

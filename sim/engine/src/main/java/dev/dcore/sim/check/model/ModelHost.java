@@ -1,5 +1,6 @@
 package dev.dcore.sim.check.model;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.FailureDetector;
 import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
@@ -19,7 +20,6 @@ import dev.dcore.kernel.internal.wire.Envelope;
 import dev.dcore.kernel.internal.wire.Frame;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableKeys;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.random.Choice;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.chaos.FaultKind;

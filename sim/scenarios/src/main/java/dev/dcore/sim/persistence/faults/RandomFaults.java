@@ -1,7 +1,7 @@
 package dev.dcore.sim.persistence.faults;
 
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.persistence.DiskDamage;
 import dev.dcore.sim.persistence.DiskFaults;

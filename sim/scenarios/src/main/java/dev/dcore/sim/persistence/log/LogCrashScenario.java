@@ -1,11 +1,11 @@
 package dev.dcore.sim.persistence.log;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.crash.CrashReport;
 import dev.dcore.sim.crash.Crashed;

@@ -1,10 +1,10 @@
 package dev.dcore.sim.persistence.log;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.log.Log;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.LogRecord;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import java.time.Duration;
 import java.util.List;

@@ -3,9 +3,9 @@ package dev.dcore.sim.persistence.store;
 import static dev.dcore.sim.persistence.store.StoreHistory.require;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.state.Entry;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.crash.CrashReport;
 import dev.dcore.sim.crash.Crashed;

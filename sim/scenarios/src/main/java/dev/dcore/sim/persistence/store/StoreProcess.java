@@ -2,6 +2,7 @@ package dev.dcore.sim.persistence.store;
 
 import static dev.dcore.sim.persistence.store.StoreHistory.require;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.ports.GroupAnswer;
@@ -31,7 +32,6 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;

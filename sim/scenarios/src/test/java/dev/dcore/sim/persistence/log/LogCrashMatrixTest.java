@@ -2,7 +2,7 @@ package dev.dcore.sim.persistence.log;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.random.Choices;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.crash.CrashMatrix;
 import dev.dcore.sim.crash.CrashReport;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.internal.storage.log.LogSalvage;
 import dev.dcore.kernel.persistence.Disk;
@@ -11,7 +12,6 @@ import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.persistence.PowerLoss;
 import dev.dcore.sim.persistence.SimDisk;

@@ -2,13 +2,13 @@ package dev.dcore.sim.persistence.log;
 
 import static dev.dcore.sim.persistence.log.LogHistory.require;
 
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.DiskOperation;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
-import dev.dcore.kernel.random.Choice;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.crash.Crashed;
 import dev.dcore.sim.persistence.PowerLoss;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.persistence.DiskOperation;
-import dev.dcore.kernel.random.Choices;
 import dev.dcore.sim.crash.CrashMachine;
 import dev.dcore.sim.persistence.SimDisk;
 import java.nio.ByteBuffer;

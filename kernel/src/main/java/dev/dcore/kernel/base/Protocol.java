@@ -1,4 +1,6 @@
-package dev.dcore.kernel.internal.base;
+package dev.dcore.kernel.base;
+
+import dev.dcore.kernel.annotations.Internal;
 
 /// A deterministic state machine. Each step takes one input and the current time, and produces a
 /// list of effects. An effect is an action for the caller to perform, such as sending a message.
@@ -10,6 +12,7 @@ package dev.dcore.kernel.internal.base;
 /// @param <I> the sealed type of its inputs
 /// @param <E> the sealed type of its effects, which the caller executes in the order in which they
 ///   were added
+@Internal
 public interface Protocol<I, E> {
   /// Processes one input.
   ///

@@ -1,4 +1,4 @@
-package dev.dcore.kernel.random;
+package dev.dcore.kernel.base;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,5 +1,6 @@
-package dev.dcore.kernel.internal.base;
+package dev.dcore.kernel.base;
 
+import dev.dcore.kernel.annotations.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
 /// Queues the actions (*effects*) that a protocol's state machine requests while it processes an
 /// input (a *step*). The effects are handled in order after the step has returned, so a handler
 /// never reenters a protocol in the middle of a step.
+@Internal
 public final class EffectQueue<E> implements Effects<E> {
   private final Consumer<E> handler;
   private final BooleanSupplier followUp;

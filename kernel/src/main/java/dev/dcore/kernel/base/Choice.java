@@ -1,4 +1,4 @@
-package dev.dcore.kernel.random;
+package dev.dcore.kernel.base;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.internal.base.ChoiceLog;
