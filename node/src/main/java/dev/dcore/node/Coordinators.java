@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// | [#raft] | replicated on the nodes | |
 /// | [#etcd], [#zookeeper] | on existing servers | needs the module `adapters` |
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Coordinators {
   private static final PerProgram<Map<String, MemoryStore>> IN_MEMORY =
       new PerProgram<>(ConcurrentHashMap::new);

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 /// [TooManyRequests]. The node submits only a few thousand requests to the group at a time, and
 /// queues the rest in order. Time spent in that queue counts toward a request's timeout.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public abstract class Group {
   /// The default timeout of a request. It is long enough for a request to survive a failover, which
   /// takes about a second, but not a prolonged loss of the majority. Requests use the larger of

@@ -44,6 +44,7 @@ import java.util.function.Consumer;
 /// }
 /// ```
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public abstract class Node implements Dcore {
   /// Constructor for the implementation and for test fakes.
   protected Node() {}

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 
 /// Configures and starts a [Node]. Only the name is required. Not thread-safe.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public abstract class NodeBuilder {
   /// Constructor for the implementation and for test fakes.
   protected NodeBuilder() {}

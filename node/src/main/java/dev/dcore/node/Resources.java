@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
 ///
 /// All methods need the cluster's replicated store, or another coordinator that the nodes share.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public abstract class Resources {
   /// Constructor for the implementation and for test fakes.
   protected Resources() {}

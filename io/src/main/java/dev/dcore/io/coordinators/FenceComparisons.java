@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Fences writes in a store that knows only transactions, such as etcd or ZooKeeper. Each write
 /// becomes a transaction that also compares the keys of the grants.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public record FenceComparisons(KvStore store, Fence fence) {
   /// The shortest lease that every store grants.
   private static final long LEASE_NANOS_MIN = 100_000_000L;

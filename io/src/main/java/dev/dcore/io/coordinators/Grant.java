@@ -19,6 +19,7 @@ import java.time.Duration;
 /// No other system knows of the grant, and a paused program cannot be notified in time. So pass the
 /// [#fencingToken] to such a system, and have it reject older tokens (see [FencedResource]).
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public abstract class Grant implements AutoCloseable {
   /// Constructor for subclasses: the library's implementation, and fakes in tests.
   protected Grant() {}

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: a thread stays under a grant that is lost. Only closing the grant or its store,
 /// acquiring the same lock again, or the end of the callback frees it.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Holders {
   /// A connection to a store that shares its holders with the other connections of its node or
   /// client.

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// One grant as [Holders] sees it, with the writes that are in flight under it. The grant must not
 /// be released before those have ended, or the store would refuse them. Thread-safe.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Holding {
   private final Holders holders;
   private final String lock;

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 /// that reads are [eventual][Guarantees.Reads#EVENTUAL]. It does not support transactions, and
 /// therefore cannot provide locks.
 @ExtensionPoint
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public interface KvStore extends AutoCloseable {
   /// Returns what this store promises about reads, watches, leases and durability.
   Guarantees guarantees();

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This object is also the [Registry] of the programs that announce themselves in the store.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public class LinearizableStore implements Registry, AutoCloseable {
   /// The default time to live of a session. When a program dies, its locks and other grants are
   /// released after this time. The value is long enough for a session to survive a leader failover

@@ -9,6 +9,7 @@ import java.io.IOException;
 /// unchanged. The caller can either restore the file, or discard the damaged record and all later
 /// ones.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class LogDamaged extends IOException {
   private static final long serialVersionUID = 1;
 

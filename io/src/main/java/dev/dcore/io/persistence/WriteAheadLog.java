@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// This class wraps the state machine [Log], which processes one input per *step*. Steps run under
 /// a lock, on the thread of the caller or of the disk.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class WriteAheadLog implements AutoCloseable {
   /// The number that identifies the log among the users of its disk.
   private static final int OWNER = 1;

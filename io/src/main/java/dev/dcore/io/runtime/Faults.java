@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe. Faults must be able to start and end outside the node's event loop, because a fault
 /// may have paused that loop.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Faults {
   /// Maximum number of concurrent faults, far above any practical use.
   private static final int FAULTS_MAX = 100;

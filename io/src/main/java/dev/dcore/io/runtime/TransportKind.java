@@ -9,6 +9,7 @@ import dev.dcore.kernel.annotations.Internal;
 /// The transport through which a node reaches other nodes. All members of a cluster must use the
 /// same one.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public enum TransportKind {
   /// UDP and TCP on one port.
   TCP,

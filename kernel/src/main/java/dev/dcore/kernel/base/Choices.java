@@ -12,6 +12,7 @@ import dev.dcore.kernel.internal.base.Mix;
 /// or removing draws under one label therefore does not affect any other label. Confined to the
 /// node's loop.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Choices {
   private final long key;
   private final String scope;

@@ -14,6 +14,7 @@ import java.util.List;
 /// loop; times come from the node's monotonic clock. By default, each method does nothing or
 /// refuses.
 @ExtensionPoint
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public interface Companion {
   /// Value of [#deadlineNanos] when nothing is due.
   long NEVER = Long.MAX_VALUE;

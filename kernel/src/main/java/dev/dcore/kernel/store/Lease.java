@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param granted the revision at which the lease was granted
 /// @param keys the number of attached keys
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public record Lease(long id, long ttlNanos, long granted, int keys) {
   /// Lease ids from this value up are reserved for clients that may access only certain key
   /// prefixes. Such an id also identifies the client that owns the lease. Ids that the store

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A view of a state machine's current keys and of their earlier versions, by log position.
 /// Versions before the [#horizon] have been compacted.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class StateHistory implements StateReader {
   /// Placeholder limits for a view that is not used to validate proposals: any version, and
   /// unlimited capacity.

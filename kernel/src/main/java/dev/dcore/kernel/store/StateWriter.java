@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Gives one state machine command read and write access to the state. The command sees its own
 /// writes. They are buffered here, and later stored atomically together with the command's result.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class StateWriter implements StateReader {
   private final StateHistory base;
   private final long position;

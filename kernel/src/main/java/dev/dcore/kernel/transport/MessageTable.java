@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <M> the sealed interface that the messages implement
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class MessageTable<M> {
   /// The exclusive upper bound for codes.
   public static final int CODES = 256;

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> the record type
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class RecordCodec<T> {
   /// Maximum number of elements in a decoded list. A decoded element is larger than its encoding,
   /// so a hostile frame could otherwise exhaust the heap. The limit suffices for the member list of

@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// @param trust the certificate authorities to trust for HTTPS, or null for plain HTTP
 /// @param home the agent's data directory, or null if it is unknown
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public record AdminClient(
     String name,
     Address address,

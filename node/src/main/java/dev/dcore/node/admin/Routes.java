@@ -44,6 +44,7 @@ import java.util.function.Function;
 /// Unknown parameters are rejected, because otherwise a misspelt `ttl` would create a key that
 /// never expires. A later route replaces an earlier one with the same method and path.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public abstract class Routes implements RequestHandler, AutoCloseable {
   /// Constructor for the implementation and for test fakes.
   protected Routes() {}

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /// A node with an admin API. The API's address is recorded in the node's data directory.
 /// Thread-safe.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 

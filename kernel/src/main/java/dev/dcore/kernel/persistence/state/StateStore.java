@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Confined to one thread. Snapshots may be read by another thread.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class StateStore {
   /// The expiry time of a key that never expires.
   ///

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Receives the events of a simulated run. Checkers, golden traces and metrics implement it.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public interface Observer {
   /// Ignores all events.
   Observer NONE = new Observer() {};

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// - A *buggify point*, as in FoundationDB, is a place where the code under test can take a rare
 ///   path on purpose.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class RunChoices implements ChoiceLog {
   private static final String BUGGIFY = "buggify:";
 

@@ -8,6 +8,7 @@ import dev.dcore.sim.time.EventQueue;
 /// The wake-up timer of one event loop, in virtual time. It only signals the deadline: a paused or
 /// busy loop may handle it later.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class SimAlarm extends Event implements Alarm {
   private final EventQueue queue;
   private final SimClock clock;

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// One node of a simulated cluster, together with its machine. Use it to query the node and to
 /// inject faults: kill it, cut its power, pause it, slow it down, or restart it on the same disk.
 @Api
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class SimProcess {
   /// The request ID (*ticket*) that is used for every [Question]. A question carries its own
   /// callback, so unlike a command it needs no unique ID.

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// One simulated run: virtual time, a network and processes, all determined by one seed. Two runs
 /// of a seed are identical, event by event, in any JVM on any machine. Confined to one thread.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class Simulation {
   private static final int PORT = 7946;
   private static final Pattern ID = Pattern.compile("\\b[0-9a-f]{32}\\b");

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The consensus group of a script's nodes. Node ids are assigned before the first start, because
 /// the group's configuration lists its voters by id: the first named node has id 1, and so on.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class ScriptGroup {
   private final Map<String, NodeId> ids = new LinkedHashMap<>();
   private @Nullable GroupConfig config;

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs a cluster test script in the simulator, with one seed. The only faults are those that the
 /// script asks for. All trace events that would interest an operator are recorded.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class SimulatedWorld implements World, World.Faults.All {
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);

@@ -12,6 +12,7 @@ import java.util.function.LongFunction;
 /// The environment in which a script runs: named nodes on one real or simulated network. Confined
 /// to one thread.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public interface World extends AutoCloseable {
   /// Starts a node, or restarts it on its directory. The first node bootstraps the cluster, and the
   /// others join through it.

@@ -7,6 +7,7 @@ import dev.dcore.kernel.transport.Address;
 /// A listener at an address of the simulated network. It represents one process from its start
 /// until it stops.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public interface Endpoint {
   Address address();
 

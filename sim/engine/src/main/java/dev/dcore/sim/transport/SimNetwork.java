@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Delays are normally derived from the seed. In a *measured* run, which estimates performance,
 /// they come from a hardware model instead.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class SimNetwork {
   /// Maximum number of datagrams buffered for a process that is not reading. Further datagrams are
   /// dropped.

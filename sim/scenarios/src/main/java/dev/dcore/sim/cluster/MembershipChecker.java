@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// At the end of a run, every view reports the stopped nodes as gone ([#checkComplete]), and all
 /// views are equal ([#checkAgreement]).
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class MembershipChecker implements Observer {
   /// Maximum number of violations to report. Later violations usually repeat the first.
   private static final int VIOLATIONS_MAX = 20;

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// At the end of a run, all running processes hold the same view, and that view lists exactly those
 /// processes ([#checkAgreement]).
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class StableChecker implements Observer {
   /// Maximum number of violations to report. Later violations usually repeat the first.
   private static final int VIOLATIONS_MAX = 20;

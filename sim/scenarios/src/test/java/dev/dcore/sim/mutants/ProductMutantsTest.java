@@ -69,16 +69,10 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "lets-a-closed-worker-take-the-next-job",
               NODE + "messaging/queue/HandlerWorker.java",
+              "Subscription close = worker::close;",
               """
-              private final OrderlyStop shutdown;
-              this.shutdown = queues.stop;
-              Subscription close = worker::close;\
-              """,
-              """
-              private final OrderlyStop shutdown; private final Scheduler scheduler;
-              this.shutdown = queues.stop; this.scheduler = queues.scheduler;
-              Subscription close = () -> scheduler.execute(() -> {
-                try { Thread.sleep(10_000); } catch (InterruptedException _) {} worker.close(); });
+              Subscription close = () -> queue.queues.scheduler.execute(() -> { \
+                try { Thread.sleep(10_000); } catch (InterruptedException _) {} worker.close(); });\
               """,
               169),
           new Mutant(

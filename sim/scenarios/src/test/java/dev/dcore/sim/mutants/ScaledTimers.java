@@ -32,41 +32,46 @@ final class ScaledTimers {
 
   private static final List<Constant> CONSTANTS =
       List.of(
-          timer("io/identity/Authority", " VALID =", 200),
-          timer("io/identity/Authority", " BACKDATING =", 10),
-          timer("node/security/CertificateUpkeep", " CHECK_PERIOD =", 21),
-          timer("node/security/CertificateUpkeep", " FORMER_MEMBERS_PERIOD =", 10),
-          timer("node/messaging/DurableChannel", " DEFAULT_TIMEOUT =", 40),
-          timer("kernel/cluster/swim/Swim", " REAP_PERIOD_NANOS =", 2),
-          timer("kernel/cluster/events/RecentEvents", " AGE_NANOS_MAX =", 20),
-          timer("kernel/former/FormerMembers", " SETTLE_NANOS =", 4),
-          timer("kernel/store/LeaseCheckpoint", " LONG_NANOS =", 60),
-          timer("kernel/store/LeaseCheckpoint", " SLACK_NANOS =", 1),
-          new Constant("kernel/replica/GroupCallers", " TICK_NANOS_MAX =", "TICK_NANOS_MIN"),
-          timer("kernel/store/SessionDisuse", " DISUSE_NANOS =", 8),
-          timer("kernel/leaderless/LeaderlessConfig", "Duration.ofHours(1)", 5),
-          timer("kernel/leaderless/LeaderlessConfig", "Duration.ofDays(1)", 20),
+          timer("io/internal/security/Authority", " VALID =", 200),
+          timer("io/internal/security/Authority", " BACKDATING =", 10),
+          timer("node/internal/security/CertificateUpkeep", " CHECK_PERIOD =", 21),
+          timer("node/internal/security/CertificateUpkeep", " FORMER_MEMBERS_PERIOD =", 10),
+          timer("node/internal/messaging/DurableChannel", " DEFAULT_TIMEOUT =", 40),
+          timer("kernel/internal/membership/swim/Swim", " REAP_PERIOD_NANOS =", 2),
+          timer("kernel/internal/membership/events/RecentEvents", " AGE_NANOS_MAX =", 20),
+          timer("kernel/internal/membership/former/FormerMembers", " SETTLE_NANOS =", 4),
+          timer("kernel/internal/store/LeaseCheckpoint", " LONG_NANOS =", 60),
+          timer("kernel/internal/store/LeaseCheckpoint", " SLACK_NANOS =", 1),
+          new Constant(
+              "kernel/internal/replica/GroupCallers", " TICK_NANOS_MAX =", "TICK_NANOS_MIN"),
+          timer("kernel/internal/store/SessionDisuse", " DISUSE_NANOS =", 8),
+          timer("kernel/internal/protocols/crdt/LeaderlessConfig", "Duration.ofHours(1)", 5),
+          timer("kernel/internal/protocols/crdt/LeaderlessConfig", "Duration.ofDays(1)", 20),
           // Heartbeats would take much of the CPU time. The limit is a fifth of the election
           // timeout.
-          new Constant("kernel/consensus/RaftConfig", "DEFAULT.heartbeatNanos", "nanos"),
+          new Constant("kernel/internal/raft/RaftConfig", "DEFAULT.heartbeatNanos", "nanos"),
           // Large fixed buffers would hide a leak, and long logs would make each start slow.
           cap("kernel/persistence/log/LogConfig", "256 << 10", 32 << 10),
-          cap("node/tracing/EntryTimes", " CAPACITY =", 1 << 10),
-          new Constant("kernel/memory/MemoryBudget", "4 * MIB, 48 * MIB", "MIB / 8, 48 * MIB"),
+          cap("node/internal/operations/tracing/EntryTimes", " CAPACITY =", 1 << 10),
+          new Constant(
+              "kernel/internal/base/limits/MemoryBudget", "4 * MIB, 48 * MIB", "MIB / 8, 48 * MIB"),
           // These evict by count instead of age. They must fill in the first month, or they would
           // look like leaks. A table that refuses entries when it is full does not belong here.
-          cap("kernel/store/ReplicatedState", " RETAINED_POSITIONS =", Year.RETAINED_POSITIONS),
+          cap(
+              "kernel/internal/store/ReplicatedState",
+              " RETAINED_POSITIONS =",
+              Year.RETAINED_POSITIONS),
           cap("kernel/persistence/state/JournalSummary", " MARKS_MAX =", 32),
           cap("kernel/persistence/state/JournalSummary", " GROUP_MARKS =", 8),
-          cap("kernel/leaderless/Enrolment", " SURPLUS_MAX =", 8),
-          cap("kernel/leaderless/HeldDots", " RUNS_MAX =", 128),
-          cap("kernel/cluster/stable/Probation", " REMOVED_MAX =", 32),
-          cap("kernel/cluster/events/ReplayWindows", " ORIGINS_MAX =", 32),
-          cap("kernel/secrets/SecretSharing", " TOMBSTONES_MAX =", 8),
-          cap("node/security/Certificates", " FORMER_MEMBERS_MAX =", 6),
-          cap("node/security/Certificates", " OLDER_ISSUERS_MAX =", 3),
-          cap("kernel/transport/Seals", " SENDERS_MAX =", 32),
-          cap("node/context/ResponseRouter", " CHANGES_MAX =", 128));
+          cap("kernel/internal/protocols/crdt/Enrolment", " SURPLUS_MAX =", 8),
+          cap("kernel/internal/protocols/crdt/HeldDots", " RUNS_MAX =", 128),
+          cap("kernel/internal/membership/stable/Probation", " REMOVED_MAX =", 32),
+          cap("kernel/internal/membership/events/ReplayWindows", " ORIGINS_MAX =", 32),
+          cap("kernel/internal/protocols/secrets/SecretSharing", " TOMBSTONES_MAX =", 8),
+          cap("node/internal/security/Certificates", " FORMER_MEMBERS_MAX =", 6),
+          cap("node/internal/security/Certificates", " OLDER_ISSUERS_MAX =", 3),
+          cap("kernel/internal/wire/Seals", " SENDERS_MAX =", 32),
+          cap("node/internal/context/ResponseRouter", " CHANGES_MAX =", 128));
 
   private static final Map<String, byte[]> CLASSES = compile();
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// One simulated process that uses a write-ahead log. It offers blocking operations, records each
 /// request and acknowledgement in the [LogHistory], and checks each recovery against it.
 @Internal
+@SuppressWarnings("exports") // Only the project's own modules need the internal types.
 public final class LogProcess {
   /// The log's identity in all runs.
   public static final LogIdentity IDENTITY = new LogIdentity(0x1234, 0x5678, "crash");
