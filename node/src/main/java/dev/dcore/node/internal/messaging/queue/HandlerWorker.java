@@ -94,17 +94,9 @@ final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
       handlerStopped = false;
       attempts.add(job.receipt());
     }
-    boolean decoded = false;
     try {
-      T body = queue.decode(job.body());
-      decoded = true;
-      HeldJob<T> held = new HeldJob<>(queue, job);
-      HeldJob.CURRENT.set(held);
-      if (worker.wasClosed()) {
-        return Worker.Outcome.CUT_SHORT;
-      }
-      handler.handle(body, held);
-      return Worker.Outcome.DONE;
+      boolean handled = queue.handle(handler, job, worker::wasClosed);
+      return handled ? Worker.Outcome.DONE : Worker.Outcome.CUT_SHORT;
     } catch (Throwable e) {
       if (trackedWork != null && trackedWork.isCutShort()) {
         LOG.info("{} was interrupted by the shutdown; the attempt does not count", job);
@@ -113,14 +105,13 @@ final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
       if (isStopped()) {
         return Worker.Outcome.CUT_SHORT;
       }
-      if (!decoded && e instanceof Exception) {
-        LOG.warn("{} cannot be decoded", job, e);
-        return new Worker.Outcome.Unreadable(FailureText.of(e));
+      if (e instanceof StoredQueue.UnreadableJob && e.getCause() instanceof Exception cause) {
+        LOG.warn("{} cannot be decoded", job, cause);
+        return new Worker.Outcome.Unreadable(FailureText.of(cause));
       }
       LOG.warn("{} failed", job, e);
       return new Worker.Outcome.Failed(FailureText.of(e));
     } finally {
-      HeldJob.CURRENT.remove();
       synchronized (this) {
         attempts.remove(job.receipt());
       }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +113,38 @@ public final class StoredQueue<T> extends JobQueue<T> {
     }
     var _ = Names.require("a queue's name", name);
     return WorkerGroup.open(() -> new HandlerWorker<>(this, handler, time).start());
+  }
+
+  /// Runs one attempt at a job. The simulator's timeline shows the calls of this method.
+  ///
+  /// @return false if the worker was closed before the handler could start
+  boolean handle(JobHandler<T> handler, TakenJob taken, BooleanSupplier closed) throws Exception {
+    T body;
+    try {
+      body = decode(taken.body());
+    } catch (IOException | RuntimeException e) {
+      throw new UnreadableJob(e);
+    }
+    HeldJob<T> job = new HeldJob<>(this, taken);
+    HeldJob.CURRENT.set(job);
+    try {
+      if (closed.getAsBoolean()) {
+        return false;
+      }
+      handler.handle(body, job);
+      return true;
+    } finally {
+      HeldJob.CURRENT.remove();
+    }
+  }
+
+  /// The codec has rejected a job's body.
+  static final class UnreadableJob extends Exception {
+    private static final long serialVersionUID = 1;
+
+    UnreadableJob(Exception cause) {
+      super(cause);
+    }
   }
 
   /// Runs [JobPort#take] on another thread.
