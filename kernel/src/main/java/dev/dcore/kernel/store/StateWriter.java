@@ -134,7 +134,8 @@ public final class StateWriter implements StateReader {
     return entries;
   }
 
-  /// Like [StateHistory#walk], but includes this command's writes, whose values are never truncated.
+  /// Like [StateHistory#walk], but includes this command's writes, whose values are never
+  /// truncated.
   ///
   /// @hidden
   @Internal

@@ -23,7 +23,11 @@ final class Runs {
 
   /// Fails the test unless the program passes without faults.
   static void calmly(Simulated.Program main) {
-    ProgramRun program = new ProgramRun(calm(1), main);
+    calmly(1, main);
+  }
+
+  static void calmly(long seed, Simulated.Program main) {
+    ProgramRun program = new ProgramRun(calm(seed), main);
     program.requirePassed(program.run());
   }
 
