@@ -60,7 +60,7 @@ public final class DcoreClusterManager implements ClusterManager {
 
   private volatile @Nullable Vertx vertx;
   private volatile @Nullable BusTls bus;
-  private volatile RegistrationListener registrationListener = Subscriptions.NO_LISTENER;
+  private volatile RegistrationListener registrationListener;
   private volatile @Nullable NodeListener nodeListener;
   private volatile @Nullable NodeInfo nodeInfo;
   private volatile @Nullable String clusterHost;
@@ -95,6 +95,7 @@ public final class DcoreClusterManager implements ClusterManager {
   public DcoreClusterManager() {
     requireVertx5();
     this.suppliedBacking = null;
+    this.registrationListener = Subscriptions.NO_LISTENER;
   }
 
   /// Creates a manager for the cluster named `default`.
@@ -117,6 +118,7 @@ public final class DcoreClusterManager implements ClusterManager {
   public DcoreClusterManager(Dcore dcore, String cluster, Duration lease) {
     requireVertx5();
     this.suppliedBacking = Backing.wrap(dcore, cluster, lease);
+    this.registrationListener = Subscriptions.NO_LISTENER;
   }
 
   /// Fails with a clear message on Vert.x 4, whose `ClusterManager` interface is incompatible.
