@@ -62,9 +62,9 @@ module dev.dcore.node {
   exports dev.dcore.node.internal.etcd to
       dev.dcore.etcd,
       dev.dcore.sim;
-  exports dev.dcore.node.internal.membership to
+  exports dev.dcore.node.internal.members to
       dev.dcore.cli;
-  exports dev.dcore.node.internal.membership.aggregates to
+  exports dev.dcore.node.internal.members.aggregates to
       dev.dcore.cli;
   exports dev.dcore.node.internal.messaging to
       dev.dcore.cli;

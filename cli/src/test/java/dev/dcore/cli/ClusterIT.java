@@ -15,7 +15,7 @@ import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.base.process.Processes;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.node.internal.base.ProofApi;
 import dev.dcore.node.internal.base.Tokens;
 import dev.dcore.node.internal.endpoints.Endpoint;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -10,7 +10,7 @@ import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import ch.qos.logback.core.AppenderBase;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.internal.membership.OptionComparison;
+import dev.dcore.node.internal.members.OptionComparison;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

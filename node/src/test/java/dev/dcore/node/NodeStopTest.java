@@ -17,7 +17,7 @@ import dev.dcore.node.internal.assembly.Parts;
 import dev.dcore.node.internal.context.OrderlyStop;
 import dev.dcore.node.internal.context.OrderlyStop.Stage;
 import dev.dcore.node.internal.context.Scheduler;
-import dev.dcore.node.internal.membership.StoppingMembers;
+import dev.dcore.node.internal.members.StoppingMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.dcore.node.Overview;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;

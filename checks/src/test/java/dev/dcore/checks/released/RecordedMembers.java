@@ -10,7 +10,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.function.Executable;

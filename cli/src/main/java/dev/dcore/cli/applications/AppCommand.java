@@ -10,7 +10,7 @@ import dev.dcore.node.ApplicationReport;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
 import dev.dcore.node.internal.base.Field;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

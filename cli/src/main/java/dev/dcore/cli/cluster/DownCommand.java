@@ -10,7 +10,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.base.process.OperatingSystem;
 import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.internal.crdt.CrdtApi;
 import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -17,7 +17,7 @@ import dev.dcore.node.internal.assembly.options.Misconfigured;
 import dev.dcore.node.internal.assembly.options.NodeOption;
 import dev.dcore.node.internal.assembly.options.NodeOptions;
 import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.node.internal.base.InheritedGrants;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import dev.dcore.node.internal.remote.RemoteApi;
 import dev.dcore.node.internal.security.ThisMachine;
 import java.io.IOException;

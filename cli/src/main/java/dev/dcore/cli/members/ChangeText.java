@@ -2,10 +2,10 @@ package dev.dcore.cli.members;
 
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.internal.membership.NaturalOrder;
-import dev.dcore.node.internal.membership.MembersApi.Change;
-import dev.dcore.node.internal.membership.MembersApi.Changed;
-import dev.dcore.node.internal.membership.MembersApi.EventInfo;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.Change;
+import dev.dcore.node.internal.members.MembersApi.Changed;
+import dev.dcore.node.internal.members.MembersApi.EventInfo;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -5,9 +5,9 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.membership.MembersApi;
-import dev.dcore.node.internal.membership.MembersApi.ForcedToLeave;
-import dev.dcore.node.internal.membership.MembersApi.OfMember;
+import dev.dcore.node.internal.members.MembersApi;
+import dev.dcore.node.internal.members.MembersApi.ForcedToLeave;
+import dev.dcore.node.internal.members.MembersApi.OfMember;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -6,7 +6,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.internal.membership.NaturalOrder;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;

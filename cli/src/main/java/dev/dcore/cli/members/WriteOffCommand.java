@@ -3,8 +3,8 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.internal.membership.MembersApi;
-import dev.dcore.node.internal.membership.MembersApi.OfMember;
+import dev.dcore.node.internal.members.MembersApi;
+import dev.dcore.node.internal.members.MembersApi.OfMember;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

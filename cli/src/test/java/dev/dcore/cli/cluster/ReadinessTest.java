@@ -3,7 +3,7 @@ package dev.dcore.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

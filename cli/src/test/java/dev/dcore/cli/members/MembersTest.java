@@ -2,7 +2,7 @@ package dev.dcore.cli.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package dev.dcore.cli.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.internal.membership.MembersApi;
-import dev.dcore.node.internal.membership.NetworkApi;
+import dev.dcore.node.internal.members.MembersApi;
+import dev.dcore.node.internal.members.NetworkApi;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package dev.dcore.cli.members;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.internal.membership.MembersApi.ViewInfo;
-import dev.dcore.node.internal.membership.MembersApi.ViewMember;
+import dev.dcore.node.internal.members.MembersApi.ViewInfo;
+import dev.dcore.node.internal.members.MembersApi.ViewMember;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 

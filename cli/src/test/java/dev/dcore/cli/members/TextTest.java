@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.endpoints.Endpoint;
 import dev.dcore.node.internal.endpoints.Json;
-import dev.dcore.node.internal.membership.MembersApi;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import org.junit.jupiter.api.Test;
 
 /// Checks the human-readable output of the membership commands.

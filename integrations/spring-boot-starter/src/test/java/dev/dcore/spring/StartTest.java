@@ -18,7 +18,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.internal.base.metrics.Health;
 import dev.dcore.node.internal.base.metrics.Metric;
-import dev.dcore.node.internal.membership.StoppingMembers;
+import dev.dcore.node.internal.members.StoppingMembers;
 import dev.dcore.spring.Apps.Beans;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

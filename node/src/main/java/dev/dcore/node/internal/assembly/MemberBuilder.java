@@ -45,7 +45,7 @@ import dev.dcore.node.internal.context.Scheduler;
 import dev.dcore.node.internal.coordination.applications.Deployment;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.diagnostics.TraceLog;
-import dev.dcore.node.internal.membership.CommonOptions;
+import dev.dcore.node.internal.members.CommonOptions;
 import dev.dcore.node.internal.messaging.MessagingFeature;
 import dev.dcore.node.internal.operations.tracing.EntryTimes;
 import dev.dcore.node.internal.security.AuthorityDirectory;

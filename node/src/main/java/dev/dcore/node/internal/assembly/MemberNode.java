@@ -46,7 +46,7 @@ import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.context.OrderlyStop;
 import dev.dcore.node.internal.coordination.resources.RoutedRequests;
 import dev.dcore.node.internal.etcd.EtcdService;
-import dev.dcore.node.internal.membership.ObservedCluster;
+import dev.dcore.node.internal.members.ObservedCluster;
 import dev.dcore.node.internal.store.StoreFeature;
 import dev.dcore.node.internal.store.StoredMachine;
 import java.net.UnknownHostException;

@@ -12,7 +12,7 @@ import dev.dcore.node.internal.endpoints.Caller;
 import dev.dcore.node.internal.endpoints.Endpoint;
 import dev.dcore.node.internal.endpoints.Events;
 import dev.dcore.node.internal.endpoints.Media;
-import dev.dcore.node.internal.membership.MembersApi;
+import dev.dcore.node.internal.members.MembersApi;
 import dev.dcore.node.internal.remote.RemoteApi.Describe;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,8 +2,8 @@ package dev.dcore.node.internal.assembly;
 
 import dev.dcore.node.Node;
 import dev.dcore.node.internal.context.NodeContext;
-import dev.dcore.node.internal.membership.MembersFeature;
-import dev.dcore.node.internal.membership.Reports;
+import dev.dcore.node.internal.members.MembersFeature;
+import dev.dcore.node.internal.members.Reports;
 import dev.dcore.node.internal.messaging.MessageBus;
 import dev.dcore.node.internal.messaging.topics.Topics;
 

@@ -20,7 +20,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
-import dev.dcore.node.internal.membership.StoppingMembers;
+import dev.dcore.node.internal.members.StoppingMembers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

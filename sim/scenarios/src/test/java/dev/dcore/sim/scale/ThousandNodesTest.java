@@ -9,7 +9,7 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
 import dev.dcore.node.internal.assembly.MemberNode;
 import dev.dcore.node.internal.base.metrics.Health;
-import dev.dcore.node.internal.membership.MembersFeature;
+import dev.dcore.node.internal.members.MembersFeature;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.scale.Census.Cost;
 import java.time.Duration;

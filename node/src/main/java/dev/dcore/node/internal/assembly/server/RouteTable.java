@@ -104,6 +104,7 @@ public final class RouteTable extends Routes {
     new NodeRoutes(node, features).serve(routes);
     for (Feature feature : features) {
       if (feature instanceof Served served) {
+        // The last name of the package is the OpenAPI tag, which names generated clients.
         String packageName = feature.getClass().getPackageName();
         served.serve(routes.server(packageName.substring(packageName.lastIndexOf('.') + 1)));
       }

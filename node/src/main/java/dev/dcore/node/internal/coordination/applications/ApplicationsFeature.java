@@ -6,7 +6,7 @@ import dev.dcore.node.internal.context.Feature;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.coordination.configuration.ConfigurationFeature;
 import dev.dcore.node.internal.coordination.resources.ResourcesFeature;
-import dev.dcore.node.internal.membership.MembersFeature;
+import dev.dcore.node.internal.members.MembersFeature;
 
 /// The feature that runs users' applications on a node. It starts them once the node is up, and
 /// stops them when the node shuts down. [ApplicationRuns] does the work.

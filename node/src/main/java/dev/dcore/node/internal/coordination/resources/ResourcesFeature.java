@@ -6,7 +6,7 @@ import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.coordination.Sessions;
 import dev.dcore.node.internal.endpoints.Served;
 import dev.dcore.node.internal.endpoints.Server;
-import dev.dcore.node.internal.membership.MembersFeature;
+import dev.dcore.node.internal.members.MembersFeature;
 import dev.dcore.node.internal.messaging.MessagingFeature;
 import dev.dcore.node.internal.store.StoreFeature;
 import java.time.Duration;

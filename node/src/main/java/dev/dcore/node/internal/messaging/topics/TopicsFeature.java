@@ -9,7 +9,7 @@ import dev.dcore.node.internal.context.Feature;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.endpoints.Served;
 import dev.dcore.node.internal.endpoints.Server;
-import dev.dcore.node.internal.membership.Reports;
+import dev.dcore.node.internal.members.Reports;
 import dev.dcore.node.internal.messaging.Payloads;
 import dev.dcore.node.internal.store.StoreFeature;
 import dev.dcore.node.internal.store.StoreWaiter;

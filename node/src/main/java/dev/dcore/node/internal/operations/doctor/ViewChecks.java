@@ -1,9 +1,9 @@
 package dev.dcore.node.internal.operations.doctor;
 
 import dev.dcore.node.internal.diagnostics.Finding;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
-import dev.dcore.node.internal.membership.MembersApi.ViewInfo;
-import dev.dcore.node.internal.membership.MembersApi.ViewMember;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.ViewInfo;
+import dev.dcore.node.internal.members.MembersApi.ViewMember;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

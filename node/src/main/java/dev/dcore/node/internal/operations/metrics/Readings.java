@@ -31,7 +31,7 @@ import dev.dcore.node.internal.base.metrics.Health;
 import dev.dcore.node.internal.base.metrics.Metric;
 import dev.dcore.node.internal.context.Feature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
-import dev.dcore.node.internal.membership.aggregates.Results;
+import dev.dcore.node.internal.members.aggregates.Results;
 import dev.dcore.node.internal.messaging.topics.TopicsFeature;
 import dev.dcore.node.internal.security.CertificateStatus;
 import dev.dcore.node.internal.security.CredentialExpiries;

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
@@ -12,7 +12,7 @@ import dev.dcore.node.internal.context.Feature;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.endpoints.Served;
 import dev.dcore.node.internal.endpoints.Server;
-import dev.dcore.node.internal.membership.MembersApi.Mismatches;
+import dev.dcore.node.internal.members.MembersApi.Mismatches;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.internal.membership.swim.Evidence;
@@ -6,7 +6,7 @@ import dev.dcore.kernel.internal.ports.Command;
 import dev.dcore.kernel.internal.ports.Delivery;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.endpoints.Json;
-import dev.dcore.node.internal.membership.MembersApi.Verdict;
+import dev.dcore.node.internal.members.MembersApi.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

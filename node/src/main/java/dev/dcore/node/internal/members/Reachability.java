@@ -1,11 +1,11 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.internal.membership.topology.PeerReport;
 import dev.dcore.kernel.internal.ports.Delivery;
-import dev.dcore.node.internal.membership.NetworkApi.PathInfo;
-import dev.dcore.node.internal.membership.NetworkApi.ReachabilityInfo;
-import dev.dcore.node.internal.membership.NetworkApi.Silent;
+import dev.dcore.node.internal.members.NetworkApi.PathInfo;
+import dev.dcore.node.internal.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.internal.members.NetworkApi.Silent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
-import static dev.dcore.node.internal.membership.MembersApi.millis;
+import static dev.dcore.node.internal.members.MembersApi.millis;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.internal.membership.topology.Coordinate;

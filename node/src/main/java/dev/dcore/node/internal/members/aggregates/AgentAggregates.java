@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership.aggregates;
+package dev.dcore.node.internal.members.aggregates;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -7,8 +7,8 @@ import dev.dcore.node.Aggregates;
 import dev.dcore.node.internal.endpoints.Caller;
 import dev.dcore.node.internal.endpoints.Endpoint;
 import dev.dcore.node.internal.endpoints.None;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Figures;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Get;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Figures;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Get;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.internal.base.TypedSpan;
 import dev.dcore.kernel.internal.store.HistoryLimits;
-import dev.dcore.node.internal.membership.MembersApi.Mismatch;
+import dev.dcore.node.internal.members.MembersApi.Mismatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

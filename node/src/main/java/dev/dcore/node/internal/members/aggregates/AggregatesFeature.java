@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership.aggregates;
+package dev.dcore.node.internal.members.aggregates;
 
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.errors.DcoreException;
@@ -13,12 +13,12 @@ import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.context.Pass;
 import dev.dcore.node.internal.endpoints.Served;
 import dev.dcore.node.internal.endpoints.Server;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Changed;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Figures;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Found;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Get;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Listed;
-import dev.dcore.node.internal.membership.aggregates.AggregatesApi.Publish;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Changed;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Figures;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Found;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Get;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Listed;
+import dev.dcore.node.internal.members.aggregates.AggregatesApi.Publish;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.SortedMap;

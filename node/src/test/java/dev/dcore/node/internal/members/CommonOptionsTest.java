@@ -1,11 +1,11 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.swim.SwimConfig;
-import dev.dcore.node.internal.membership.MembersApi.Mismatch;
+import dev.dcore.node.internal.members.MembersApi.Mismatch;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import dev.dcore.io.internal.loop.SeedSources;
 import dev.dcore.kernel.cluster.Member;

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import static dev.dcore.node.admin.Routes.await;
 
@@ -11,18 +11,18 @@ import dev.dcore.kernel.internal.membership.MemberName;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.endpoints.Server;
-import dev.dcore.node.internal.membership.MembersApi.Change;
-import dev.dcore.node.internal.membership.MembersApi.ChangeTags;
-import dev.dcore.node.internal.membership.MembersApi.Drained;
-import dev.dcore.node.internal.membership.MembersApi.EventSent;
-import dev.dcore.node.internal.membership.MembersApi.ForcedToLeave;
-import dev.dcore.node.internal.membership.MembersApi.Joining;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
-import dev.dcore.node.internal.membership.MembersApi.SendEvent;
-import dev.dcore.node.internal.membership.MembersApi.Tags;
-import dev.dcore.node.internal.membership.MembersApi.Verdict;
-import dev.dcore.node.internal.membership.MembersApi.ViewInfo;
-import dev.dcore.node.internal.membership.MembersApi.WrittenOff;
+import dev.dcore.node.internal.members.MembersApi.Change;
+import dev.dcore.node.internal.members.MembersApi.ChangeTags;
+import dev.dcore.node.internal.members.MembersApi.Drained;
+import dev.dcore.node.internal.members.MembersApi.EventSent;
+import dev.dcore.node.internal.members.MembersApi.ForcedToLeave;
+import dev.dcore.node.internal.members.MembersApi.Joining;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.SendEvent;
+import dev.dcore.node.internal.members.MembersApi.Tags;
+import dev.dcore.node.internal.members.MembersApi.Verdict;
+import dev.dcore.node.internal.members.MembersApi.ViewInfo;
+import dev.dcore.node.internal.members.MembersApi.WrittenOff;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;

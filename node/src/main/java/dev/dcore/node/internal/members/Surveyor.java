@@ -1,6 +1,6 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
-import static dev.dcore.node.internal.membership.NetworkApi.rounded;
+import static dev.dcore.node.internal.members.NetworkApi.rounded;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
@@ -18,11 +18,11 @@ import dev.dcore.node.internal.base.json.JsonRecords;
 import dev.dcore.node.internal.context.FanOut;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.endpoints.Json;
-import dev.dcore.node.internal.membership.NetworkApi.Place;
-import dev.dcore.node.internal.membership.NetworkApi.ReachabilityInfo;
-import dev.dcore.node.internal.membership.NetworkApi.RoundTripInfo;
-import dev.dcore.node.internal.membership.NetworkApi.TopologyInfo;
-import dev.dcore.node.internal.membership.NetworkApi.ZonePair;
+import dev.dcore.node.internal.members.NetworkApi.Place;
+import dev.dcore.node.internal.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.internal.members.NetworkApi.RoundTripInfo;
+import dev.dcore.node.internal.members.NetworkApi.TopologyInfo;
+import dev.dcore.node.internal.members.NetworkApi.ZonePair;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.MemberReport;

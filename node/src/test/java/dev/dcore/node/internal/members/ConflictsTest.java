@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership.aggregates;
+package dev.dcore.node.internal.members.aggregates;
 
 import dev.dcore.kernel.internal.protocols.aggregation.Summary;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.dcore.node.internal.membership;
+package dev.dcore.node.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +12,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.endpoints.Json;
-import dev.dcore.node.internal.membership.MembersApi.MemberInfo;
+import dev.dcore.node.internal.members.MembersApi.MemberInfo;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,0 @@
-/// Membership: the members and their changes, this node's tags and phase, user events, and surveys
-/// of the whole cluster. Start at [dev.dcore.node.internal.membership.MembersFeature].
-///
-/// Invariant: this package never depends on a higher-level feature. Such features contribute to a
-/// member's report through [dev.dcore.node.internal.membership.Reports].
-package dev.dcore.node.internal.membership;
