@@ -92,10 +92,9 @@ record ScheduledName(String text, String unqualified) {
         throw e;
       }
       // This instance may not lock the unqualified election, but it still needs a fencing token
-      // that is
-      // higher than the previous leader's. The token of its own leadership may be too low, because
-      // it was issued when this instance became a candidate. So lock an election that nobody uses
-      // (`text` without the ELECTION prefix), only to obtain a new token.
+      // that is higher than the previous leader's. The token of its own leadership may be too low,
+      // because it was issued when this instance became a candidate. So lock an election that
+      // nobody uses (`text` without the ELECTION prefix), only to obtain a new token.
       Grant substitute = store.vacancy(text).acquire(timeout);
       LOG.info(
           "{} may also run on instances that have no application name:"

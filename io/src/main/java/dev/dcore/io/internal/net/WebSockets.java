@@ -226,8 +226,7 @@ final class WebSockets {
       if (cause instanceof WebSocketClientHandshakeException refused
           && refused.response() != null) {
         // If the response is not HTTP at all, assume that it is a TLS alert from a peer that
-        // requires
-        // encryption.
+        // requires encryption.
         boolean http = refused.response().status().code() != UNPARSABLE_STATUS;
         String message =
             "the HTTP server at that address responded with " + refused.response().status();

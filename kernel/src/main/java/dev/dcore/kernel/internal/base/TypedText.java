@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /// Decodes text that users have typed. It must be UTF-8, and may begin with a byte order mark.
 public final class TypedText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+  /// Any line may begin with a byte order mark, because files can be concatenated.
+  private static final Pattern LEADING_MARK = Pattern.compile("(?m)^" + BYTE_ORDER_MARK);
 
   private TypedText() {}
 
@@ -38,8 +42,7 @@ public final class TypedText {
       String valid = zero < 0 ? text : text.substring(0, zero);
       throw new NotUtf8(firstLine + valid.chars().filter(c -> c == '\n').count());
     }
-    // Any line may begin with a byte order mark, because files can be concatenated.
-    return text.replaceAll("(?m)^" + BYTE_ORDER_MARK, "");
+    return LEADING_MARK.matcher(text).replaceAll("");
   }
 
   /// Strips whitespace, non-breaking spaces and byte order marks from both ends.

@@ -111,8 +111,7 @@ public final class DurableChannel extends ReliableChannel {
     @Override
     public CompletableFuture<Boolean> delete(long number) {
       // With `false`, Revive deletes the message instead of retrying it. It returns 0 if there is
-      // no
-      // such message.
+      // no such message.
       return bus.write(new Courier.Revive(number, false)).thenApply(deleted -> deleted > 0);
     }
   }

@@ -68,12 +68,7 @@ class WhoCountsTest {
   /// Such a member accepts any four of the seven as a majority, which need not include n1 or n2.
   @Test
   void aMemberThatIgnoresMarksMakesTheOthersWaitForAMajorityOfAll() {
-    Trio trio = marked(THREE, "LLL----");
-    SimProcess n7 = trio.cluster.nodes().getLast();
-    n7.services(List.of(host -> new Leaderless(Forged.reportingNoMarks(host), THREE)));
-    trio.restart(n7);
-    trio.enrolAll();
-    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+    Trio trio = whoseLastMemberIgnoresMarks();
 
     trio.cluster.nodes().subList(2, 6).forEach(SimProcess::kill);
     String refusal = write(trio, 0, MAJORITY).sentence();
@@ -82,12 +77,7 @@ class WhoCountsTest {
 
   @Test
   void aMemberThatIgnoresMarksDoesSoBehindAPartitionUntilItIsUpgraded() {
-    Trio trio = marked(THREE, "LLL----");
-    SimProcess n7 = trio.cluster.nodes().getLast();
-    n7.services(List.of(host -> new Leaderless(Forged.reportingNoMarks(host), THREE)));
-    trio.restart(n7);
-    trio.enrolAll();
-    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+    Trio trio = whoseLastMemberIgnoresMarks();
 
     cutOff(trio, 3);
     trio.cluster.simulation().runFor(Duration.ofMinutes(1).toNanos());
@@ -95,6 +85,7 @@ class WhoCountsTest {
     assertTrue(refusal.contains("needs 4 of 7 replicas"), refusal);
 
     trio.heal();
+    SimProcess n7 = trio.cluster.nodes().getLast();
     n7.services(List.of(host -> new Leaderless(host, THREE)));
     trio.restart(n7);
     trio.cluster.simulation().runFor(Duration.ofMinutes(2).toNanos());
@@ -322,6 +313,16 @@ class WhoCountsTest {
   }
 
   /// Cuts the first members off from the rest.
+  private static Trio whoseLastMemberIgnoresMarks() {
+    Trio trio = marked(THREE, "LLL----");
+    SimProcess n7 = trio.cluster.nodes().getLast();
+    n7.services(List.of(host -> new Leaderless(Forged.reportingNoMarks(host), THREE)));
+    trio.restart(n7);
+    trio.enrolAll();
+    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+    return trio;
+  }
+
   private static void cutOff(Trio trio, int members) {
     BitSet side = new BitSet();
     side.set(0, members);
