@@ -53,6 +53,7 @@
     <!-- What main code uses. -->
     <jackson-jr.version>2.23.1</jackson-jr.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <!-- That of jetcd. -->
     <grpc.version>1.70.0</grpc.version>
     <gson.version>2.13.2</gson.version>
@@ -264,6 +265,11 @@
         <groupId>com.fasterxml.jackson.jr</groupId>
         <artifactId>jackson-jr-objects</artifactId>
         <version>${jackson-jr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

@@ -8,6 +8,7 @@ module dev.dcore.node {
   requires transitive org.jspecify;
   requires transitive dev.dcore.kernel;
   requires transitive dev.dcore.io;
+  requires com.cronutils;
   requires com.fasterxml.jackson.jr.ob;
   requires transitive micrometer.core;
   requires micrometer.registry.prometheus;
