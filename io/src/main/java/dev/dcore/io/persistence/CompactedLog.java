@@ -7,6 +7,7 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
+import dev.dcore.kernel.persistence.compaction.DeadRatioPlanner;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.keyed.KeyedLog;
 import dev.dcore.kernel.persistence.keyed.KeyedLogConfig;
@@ -116,6 +117,7 @@ public final class CompactedLog implements AutoCloseable {
   /// @param logicalNanos the current time, on the same logical clock as the records
   /// @return whether the planner found anything to compact
   /// @throws IOException if the compaction fails; the log is unchanged
+  /// @throws IllegalArgumentException for a [DeadRatioPlanner], which needs an index of the keys
   public boolean compact(CompactionPlanner planner, long logicalNanos)
       throws IOException, InterruptedException {
     return compact((CompactionPolicy) planner, logicalNanos);
@@ -126,6 +128,11 @@ public final class CompactedLog implements AutoCloseable {
   /// @throws IOException also if the policy throws, or its plan is unsafe
   public boolean compact(CompactionPolicy policy, long logicalNanos)
       throws IOException, InterruptedException {
+    if (policy instanceof DeadRatioPlanner) {
+      throw new IllegalArgumentException(
+          "a CompactedLog does not know which bytes are obsolete, so DeadRatioPlanner would never"
+              + " compact it: use SizeTieredPlanner");
+    }
     return call(compacting, () -> files.compact(System.nanoTime(), policy, logicalNanos))
         instanceof KeyedLogEffect.Compacted;
   }

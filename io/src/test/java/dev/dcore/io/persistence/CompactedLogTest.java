@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
+import dev.dcore.kernel.persistence.compaction.DeadRatioPlanner;
 import dev.dcore.kernel.persistence.compaction.Key;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.compaction.Patching;
@@ -48,6 +49,15 @@ class CompactedLogTest {
       log.scan(found::add);
       assertEquals(KEYS, found.size());
       assertTrue(found.stream().allMatch(each -> each.sequence() > KEYS));
+    }
+  }
+
+  @Test
+  void aPlannerThatCouldNeverFindWorkIsRefused() throws Exception {
+    try (CompactedLog log = CompactedLog.open(directory, KeyedLogConfig.DEFAULT)) {
+      var planner = new DeadRatioPlanner(0.1, 1 << 20);
+
+      assertThrows(IllegalArgumentException.class, () -> log.compact(planner, 0));
     }
   }
 
