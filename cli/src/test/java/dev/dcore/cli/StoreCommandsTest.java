@@ -12,6 +12,8 @@ import dev.dcore.cli.store.KvCommand;
 import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import java.io.IOException;
@@ -56,6 +58,37 @@ class StoreCommandsTest {
   @AfterAll
   static void stop() {
     agent.close();
+  }
+
+  @Test
+  void allKeysAreListedAcrossPages() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      succeeds("kv", "put", "pages/" + i, "x".repeat(400 << 10));
+    }
+
+    List<String> table = succeeds("kv", "list", "pages/", "--all").lines().toList();
+    List<String> json = succeeds("kv", "list", "pages/", "--all", "--json").lines().toList();
+
+    assertEquals(2, keys("pages/", "").size(), "one page");
+    assertEquals(
+        List.of("KEY", "pages/0", "pages/1", "pages/2"),
+        table.stream().map(line -> line.split(" ")[0]).toList());
+    assertEquals(3, json.size());
+    assertEquals("pages/2", JsonObject.parse(json.getLast()).get("key"));
+    succeeds("kv", "delete", "--prefix", "pages/");
+  }
+
+  @Test
+  void aPageAtTheRevisionOfTheFirstIsOfTheSameSnapshot() throws Exception {
+    succeeds("kv", "put", "snapshot/1", "v");
+    AdminClient http = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
+    long revision = http.get("/v1/kv/list", "prefix", "snapshot/").number("revision");
+    succeeds("kv", "delete", "snapshot/1");
+
+    JsonObject page = http.get("/v1/kv/list", "prefix", "snapshot/", "revision", revision);
+
+    assertEquals(1, page.list("keys").size());
+    assertEquals(revision, page.number("revision"));
   }
 
   @Test

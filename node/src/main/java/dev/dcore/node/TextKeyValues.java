@@ -1,9 +1,11 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.node.internal.base.Fakes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 
 /// The key-value store, with strings as keys and values. [Dcore#keyValues] returns it. Reads and
 /// writes are linearizable. In UTF-8, a key has 1 to 1,024 bytes and a value at most 512 KiB.
@@ -51,6 +53,23 @@ public abstract class TextKeyValues {
   ///   fast that, in three attempts, the revision leaves its history before the last page is read
   public abstract SortedMap<String, String> list(String prefix)
       throws GroupFailed, InterruptedException;
+
+  /// Passes each key with this prefix and its value to `action`, in key order. Like [#list], it
+  /// reads one snapshot, but holds only one page of it in memory. The action may write to the
+  /// store.
+  ///
+  /// @throws GroupFailed with [dev.dcore.kernel.errors.ErrorCode#COMPACTED] if the snapshot leaves
+  ///   the store's history before the last page is read. The action has then seen only some keys
+  public void forEach(String prefix, BiConsumer<String, String> action)
+      throws GroupFailed, InterruptedException {
+    throw Fakes.notOverridden(this);
+  }
+
+  /// Returns a view of the keys with this prefix, whose values are of this type. It uses the same
+  /// [Codec] as jobs, and does not contact the store.
+  public <T> Records<T> records(String prefix, Class<T> type) {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Sets a key if it does not exist.
   ///

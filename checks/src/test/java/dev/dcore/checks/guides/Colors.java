@@ -1,10 +1,5 @@
 package dev.dcore.checks.guides;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.dcore.kernel.store.KvCompare;
-import dev.dcore.kernel.store.KvMutation;
-import dev.dcore.kernel.store.KvOp;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyChange;
 import dev.dcore.node.TextKeyValues;
@@ -34,13 +29,7 @@ final class Colors implements Guide {
   @Override
   public Program start(Reader reader) throws Exception {
     TextKeyValues store = reader.dcore().keyValues();
-    byte[] chain = CHAIN.getBytes(UTF_8);
-    KvMutation.Txn create =
-        new KvMutation.Txn(
-            List.of(KvCompare.absent(chain)),
-            List.of(new KvOp.Put(chain, new byte[0])),
-            List.of(new KvOp.Get(chain)));
-    var _ = store.bytes().transact(create).join().succeeded();
+    var _ = store.putIfAbsent(CHAIN, "");
     Watch<KeyChange> watch = store.watch(PREFIX);
     Map<String, String> mirror = new TreeMap<>();
     return new Program(

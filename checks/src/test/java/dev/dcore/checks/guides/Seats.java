@@ -1,11 +1,16 @@
 package dev.dcore.checks.guides;
 
+import dev.dcore.node.Records;
 import dev.dcore.node.TextKeyValues;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 
-/// A transaction takes effect whole and once, so the seats that are left and booked add up.
+/// A transaction takes effect whole and once, and its listing is current. So each booking gets the
+/// next seat, and leaves its idempotency key.
 final class Seats implements Guide {
+  private record Seat(String guest) {}
+
   private final Model model;
   private final Ledger bookings;
 
@@ -17,6 +22,7 @@ final class Seats implements Guide {
   @Override
   public Program start(Reader reader) {
     TextKeyValues store = reader.dcore().keyValues();
+    Records<Seat> seats = store.records("seat/", Seat.class);
     Action audit = () -> bookings.read(() -> booked(store.list("seat")));
     return new Program(
         () -> {
@@ -24,10 +30,12 @@ final class Seats implements Guide {
               id ->
                   store.transact(
                       tx -> {
-                        int seats = Integer.parseInt(tx.get("seats").orElse("20")) - 1;
-                        tx.put("seats", "" + seats);
-                        tx.put("seat/" + id, id);
-                        return seats;
+                        int taken = seats.listIn(tx, "").size();
+                        if (tx.get("seated/" + id).isEmpty()) {
+                          seats.putIn(tx, "" + taken, new Seat(id));
+                          tx.put("seated/" + id, id, Duration.ofDays(1));
+                        }
+                        return taken;
                       }));
           audit.run();
         },
@@ -35,9 +43,9 @@ final class Seats implements Guide {
   }
 
   private List<String> booked(SortedMap<String, String> keys) {
-    List<String> ids = List.copyOf(keys.headMap("seats").values());
-    int left = Integer.parseInt(keys.getOrDefault("seats", "20"));
-    model.expect(left + ids.size() == 20, left + " of 20 seats are left after " + ids.size());
+    List<String> ids = List.copyOf(keys.tailMap("seated/").values());
+    int seats = keys.size() - ids.size();
+    model.expect(seats == ids.size(), seats + " seats are taken after " + ids.size() + " bookings");
     return ids;
   }
 }

@@ -315,6 +315,8 @@ public final class KvCommand extends CommandGroup {
   /// `dcore kv list`.
   @Command(name = "list", description = "Lists keys and their values, in order.")
   static final class ListKeys extends AskingCommand {
+    private static final int PAGE_KEYS = 1_000;
+
     @Mixin private Read read = new Read();
 
     @Parameters(
@@ -339,11 +341,47 @@ public final class KvCommand extends CommandGroup {
         description = "Starts after this key, the last one on the previous page.")
     private @Nullable String after;
 
+    @Option(
+        names = "--all",
+        description =
+            "Streams all keys as one snapshot, whatever --limit says. With --json, prints one "
+                + "key per line.")
+    private boolean all;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       byte[] last = after == null || after.isEmpty() ? null : bytes(after);
-      KvApi.ListKeys list = new KvApi.ListKeys(bytes(prefix), last, limit, read.level());
-      return output.lines(agents.callKeys(KvApi.LIST, list), ListKeys::text);
+      KvApi.Page page = page(last, 0);
+      if (!all || (!page.more() && !output.json())) {
+        return output.lines(page, ListKeys::text);
+      }
+      print(page, true);
+      while (page.more()) {
+        page = page(page.keys().getLast().key(), page.revision());
+        print(page, false);
+      }
+      return 0;
+    }
+
+    private KvApi.Page page(byte @Nullable [] last, long revision)
+        throws CommandFailed, InterruptedException {
+      int keys = all ? PAGE_KEYS : limit;
+      var list = new KvApi.ListKeys(bytes(prefix), last, keys, read.level(), revision);
+      KvApi.Page page = agents.callKeys(KvApi.LIST, list);
+      if (revision != 0 && page.revision() != revision) {
+        throw new CommandFailed("the agent is too old to continue a snapshot: upgrade it");
+      }
+      return page;
+    }
+
+    private void print(KvApi.Page page, boolean isFirst) throws CommandFailed {
+      List<String> lines =
+          output.json()
+              ? page.keys().stream().map(Output::json).toList()
+              : table(page.keys()).lines().skip(isFirst ? 0 : 1).toList();
+      if (!lines.isEmpty()) {
+        Output.next(String.join("\n", lines));
+      }
     }
 
     private static String text(KvApi.Page page) {
@@ -351,13 +389,16 @@ public final class KvCommand extends CommandGroup {
       if (keys.isEmpty()) {
         return "no keys found\n";
       }
+      return table(keys) + (page.more() ? NextPage.after(key(keys.getLast().key())) : "");
+    }
+
+    private static String table(List<KvApi.Item> keys) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("KEY", "VERSION", "VALUE"));
       for (KvApi.Item item : keys) {
         rows.add(List.of(key(item.key()), Integer.toString(item.version()), value(item.value())));
       }
-      String more = NextPage.after(key(keys.getLast().key()));
-      return Output.table(rows) + (page.more() ? more : "");
+      return Output.table(rows);
     }
   }
 

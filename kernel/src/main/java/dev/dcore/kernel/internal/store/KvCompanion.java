@@ -19,9 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The part of the key-value store that is not replicated. It serves watches (`Watches`). On the
-/// leader it also expires leases, as etcd's lessor does.
+/// leader it also expires leases, as etcd's lessor does, and keys with a deadline ([KeyExpiry]).
 ///
 /// These rules ensure that a lease may expire late, but never early:
 ///
@@ -47,7 +48,9 @@ final class KvCompanion extends WatchRequests {
 
   private final LeaseDeadlines leases = new LeaseDeadlines(LeaseKind.NATIVE);
   private final LeaseDeadlines etcdLeases = new LeaseDeadlines(LeaseKind.ETCD);
-  private boolean isLeader;
+
+  /// Null unless this replica is the leader.
+  private @Nullable KeyExpiry keyExpiry;
 
   /// The earliest time at which to propose [LeaseCheckpoint#INHERITED], or [#NEVER] once it is in
   /// the state. The replica drops the proposal until the command version allows it.
@@ -60,7 +63,7 @@ final class KvCompanion extends WatchRequests {
   @Override
   public void lead(long nowNanos, StateHistory state) {
     follow();
-    isLeader = true;
+    keyExpiry = new KeyExpiry(nowNanos, state);
     inheritNanos = state.get(INHERITED_KEY) == null ? nowNanos : NEVER;
     leases.load(nowNanos, state);
     etcdLeases.load(nowNanos, state);
@@ -68,7 +71,7 @@ final class KvCompanion extends WatchRequests {
 
   @Override
   public void follow() {
-    isLeader = false;
+    keyExpiry = null;
     leases.clear();
     etcdLeases.clear();
   }
@@ -77,7 +80,8 @@ final class KvCompanion extends WatchRequests {
   public void applied(long nowNanos, Applied applied) {
     List<Entry> written =
         applied instanceof Applied.Executed executed ? executed.written() : List.of();
-    if (isLeader) {
+    if (keyExpiry != null) {
+      keyExpiry.onApplied(nowNanos, written);
       for (Entry entry : written) {
         leases.onWritten(nowNanos, entry);
         etcdLeases.onWritten(nowNanos, entry);
@@ -91,6 +95,10 @@ final class KvCompanion extends WatchRequests {
 
   @Override
   public long deadlineNanos() {
+    return Math.min(leasesDueNanos(), keyExpiry == null ? NEVER : keyExpiry.dueNanos());
+  }
+
+  private long leasesDueNanos() {
     return Math.min(
         inheritDueNanos(), Math.min(leases.deadlineNanos(), etcdLeases.deadlineNanos()));
   }
@@ -102,15 +110,18 @@ final class KvCompanion extends WatchRequests {
   @Override
   public long awaitedNanos(StateHistory state) {
     boolean ages = leases.hasLongLeases() || etcdLeases.hasLongLeases();
-    return ages && state.storeVersion() >= StoreVersion.LEASE_CHECKPOINT
-        ? state.nowNanos() + AWAITED_NANOS
-        : NEVER;
+    long keysNanos = keyExpiry == null ? NEVER : keyExpiry.awaitedNanos();
+    return Math.min(
+        keysNanos > state.nowNanos() ? keysNanos : NEVER,
+        ages && state.storeVersion() >= StoreVersion.LEASE_CHECKPOINT
+            ? state.nowNanos() + AWAITED_NANOS
+            : NEVER);
   }
 
   @Override
   public List<byte[]> due(long nowNanos, int max) {
     List<byte[]> due = new ArrayList<>();
-    while (due.size() < max && deadlineNanos() <= nowNanos && deadlineNanos() != NEVER) {
+    while (due.size() < max && leasesDueNanos() <= nowNanos && leasesDueNanos() != NEVER) {
       if (inheritDueNanos() <= nowNanos) {
         inheritNanos = nowNanos + EXPIRY_RETRY_NANOS;
         due.add(LeaseCheckpoint.INHERITED.encode());
@@ -123,6 +134,12 @@ final class KvCompanion extends WatchRequests {
         due.add(
             EtcdMessages.COMMANDS.encode(new EtcdRequest.LeaseExpire(lease.id(), lease.granted())));
       }
+    }
+    // Leases come first, because locks wait for them.
+    if (due.size() < max
+        && keyExpiry != null
+        && keyExpiry.dueNanos() <= Math.min(nowNanos, NEVER - 1)) {
+      due.add(keyExpiry.next(nowNanos));
     }
     return due;
   }

@@ -37,6 +37,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of the key-value store, with revisions, transactions and leases. A revision is
@@ -108,6 +109,9 @@ public final class KvMachine implements StateMachine {
       LeaseCheckpoint.decode(command).apply(state);
       return new byte[0];
     }
+    if (KeyExpiry.isIn(command)) {
+      return KvMessages.ANSWERS.encode(KeyExpiry.apply(state));
+    }
     if (EtcdMessages.isRequest(command)) {
       return EtcdCommands.apply(command, state);
     }
@@ -119,7 +123,18 @@ public final class KvMachine implements StateMachine {
     }
     KvMutation mutation =
         KvMessages.MUTATIONS.decodeOrThrow(command, "a command", UnknownCommand::new);
-    KvAnswer answer = apply(mutation, state);
+    return finish(apply(mutation, state), state);
+  }
+
+  /// Applies the keys of an extended transaction, but not its steps.
+  static byte[] applyExtended(StoreTransaction transaction, StateWriter state) {
+    state.journal();
+    boolean unchanged = ListedRange.areUnchanged(transaction.listed(), state.before());
+    return finish(
+        applyTransaction(transaction.keys(), unchanged, transaction::ttlNanos, state), state);
+  }
+
+  private static byte[] finish(KvAnswer answer, StateWriter state) {
     if (answer instanceof KvAnswer.Failed) {
       state.discard();
     }
@@ -133,7 +148,7 @@ public final class KvMachine implements StateMachine {
       case KvOp.Delete(KeyRange range) -> writes.delete(range);
       case KvMutation.Txn txn -> {
         KvSwap swap = state.version() >= StoreVersion.SWAP ? KvSwap.decode(txn) : null;
-        yield applyTransaction(swap == null ? txn : swap.resolve(state), state, writes);
+        yield applyTransaction(swap == null ? txn : swap.resolve(state), true, _ -> 0, state);
       }
       case KvMutation.PutForTime put -> writes.put(put);
       case KvMutation.GrantLease grant -> writes.grant(grant);
@@ -155,8 +170,12 @@ public final class KvMachine implements StateMachine {
     return new KvAnswer.Decided(state.position(), true, List.of(sum));
   }
 
-  private static KvAnswer applyTransaction(KvMutation.Txn txn, StateWriter state, KvState writes) {
-    boolean succeeded = true;
+  /// @param mayHold false to run the branch `otherwise`, whatever the comparisons say
+  /// @param ttlNanos gives the time to live of each step of `then`, or 0
+  private static KvAnswer applyTransaction(
+      KvMutation.Txn txn, boolean mayHold, IntToLongFunction ttlNanos, StateWriter state) {
+    KvState writes = new KvState(state);
+    boolean succeeded = mayHold;
     for (KvCompare compare : txn.compares()) {
       succeeded &= compare.holds(item(state, compare.key()));
     }
@@ -164,7 +183,8 @@ public final class KvMachine implements StateMachine {
     long bytes = 0;
     List<KvOp> branch = succeeded ? txn.then() : txn.otherwise();
     for (KvOp op : branch) {
-      switch (step(op, state, writes)) {
+      long ttl = succeeded ? ttlNanos.applyAsLong(answers.size()) : 0;
+      switch (step(op, ttl, state, writes)) {
         case KvAnswer.OfOp answer -> {
           bytes += answer instanceof KvAnswer.Found found ? KvState.bytes(found) : 0;
           answers.add(answer);
@@ -189,8 +209,10 @@ public final class KvMachine implements StateMachine {
     return TokenOrigin.read(state.before(), key, KvState.item(state, key));
   }
 
-  private static KvAnswer step(KvOp op, StateWriter state, KvState writes) {
+  private static KvAnswer step(KvOp op, long ttlNanos, StateWriter state, KvState writes) {
     return switch (op) {
+      case KvOp.Put put when ttlNanos > 0 ->
+          writes.put(put.key(), put.value(), LeaseKind.DEADLINE, KeyExpiry.idFor(ttlNanos, state));
       case KvOp.Put put -> writes.put(put);
       case KvOp.Delete(KeyRange range) -> writes.delete(range);
       case KvOp.Get(byte[] key) -> KvState.found(state.position(), item(state, key));
@@ -317,6 +339,9 @@ public final class KvMachine implements StateMachine {
     if (LeaseCheckpoint.isIn(command)) {
       return StoreVersion.LEASE_CHECKPOINT;
     }
+    if (command[0] == KvMessages.TRANSACT_EXTENDED || KeyExpiry.isIn(command)) {
+      return StoreVersion.EXTENDED_TRANSACTIONS;
+    }
     // The first byte is the type code, and each version added higher codes.
     return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;
   }
@@ -402,13 +427,41 @@ public final class KvMachine implements StateMachine {
     return KvOp.isOnly(delete.range()) && KvState.heldBytes(delete.range().from(), state) > 0;
   }
 
-  private Refusal refusal(KvMutation.Txn txn, StateReader state) {
+  /// Validates the keys of an extended transaction. The markers of [TxnCommand] mean nothing here.
+  Refusal extendedRefusal(StoreTransaction transaction, StateReader state) {
+    KvMutation.Txn txn = transaction.keys();
+    Refusal refusal = lengthRefusal(txn, transaction.listed().size());
+    if (!refusal.isEmpty()) {
+      return refusal;
+    }
+    for (ListedRange listed : transaction.listed()) {
+      refusal = refusal.or(rangeRefusal(listed.range()));
+    }
+    List<KvOp> then = new ArrayList<>(txn.then());
+    for (int i = 0; i < then.size(); i++) {
+      if (transaction.ttlNanos(i) > 0 && then.get(i) instanceof KvOp.Put put) {
+        then.set(i, new KvOp.Put(put.key(), put.value(), 1)); // A deadline has a lease's size.
+      }
+    }
+    var sized = new KvMutation.Txn(txn.compares(), then, txn.otherwise());
+    return refusal.or(refusal(sized, state, bytesMax(state)));
+  }
+
+  private Refusal lengthRefusal(KvMutation.Txn txn, int listings) {
     int steps =
-        Math.max(txn.compares().size(), Math.max(txn.then().size(), txn.otherwise().size()));
-    if (steps > limits.operationsMax()) {
-      return new Refusal(
-          ErrorCode.LIMIT_EXCEEDED,
-          "the transaction has " + steps + " steps; the limit is " + limits.operationsMax());
+        Math.max(
+            txn.compares().size() + listings, Math.max(txn.then().size(), txn.otherwise().size()));
+    return steps > limits.operationsMax()
+        ? new Refusal(
+            ErrorCode.LIMIT_EXCEEDED,
+            "the transaction has " + steps + " steps; the limit is " + limits.operationsMax())
+        : Refusal.NONE;
+  }
+
+  private Refusal refusal(KvMutation.Txn txn, StateReader state) {
+    Refusal tooLong = lengthRefusal(txn, 0);
+    if (!tooLong.isEmpty()) {
+      return tooLong;
     }
     long limit = bytesMax(state);
     return switch (TxnCommand.of(txn)) {

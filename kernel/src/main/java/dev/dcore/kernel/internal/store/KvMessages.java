@@ -31,6 +31,12 @@ public final class KvMessages {
   /// The type code of [StoreTransaction], introduced in version 3.
   static final int TRANSACT = 12;
 
+  /// The type code of an extended [StoreTransaction], introduced in version 8.
+  static final int TRANSACT_EXTENDED = 13;
+
+  /// The only byte of the command of [KeyExpiry], introduced in version 8.
+  static final byte EXPIRE_KEYS = 14;
+
   private static final EnumCodes<KvCompare.Target> TARGETS =
       EnumCodes.of(
           KvCompare.Target.VALUE,
@@ -125,8 +131,24 @@ public final class KvMessages {
           .bytes(2, StoreTransaction.Step::required)
           .build(in -> new StoreTransaction.Step(in.bytes(1), in.bytes(2)));
 
+  private static final RecordCodec<StoreTransaction> EXTENDED =
+      RecordCodec.plain(
+          "extended transaction",
+          StoreTransaction.class,
+          TXN,
+          NAMED_STEP,
+          RecordCodec.plain("listed range", ListedRange.class, KvItems.RANGE),
+          RecordCodec.plain("time to live", StoreTransaction.TimeToLive.class));
+
+  static final MessageTable.Typed<StoreTransaction> EXTENDED_TRANSACTIONS =
+      new MessageTable.Builder<StoreTransaction>()
+          .add(TRANSACT_EXTENDED, StoreTransaction.class, EXTENDED)
+          .typed();
+
+  /// Decodes both forms, but encodes only the short one. Use [StoreTransaction#encode].
   public static final MessageTable.Typed<StoreTransaction> TRANSACTIONS =
       new MessageTable.Builder<StoreTransaction>()
+          .add(TRANSACT_EXTENDED, StoreTransaction.class, EXTENDED)
           .add(
               TRANSACT,
               StoreTransaction.class,

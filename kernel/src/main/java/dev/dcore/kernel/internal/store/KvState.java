@@ -269,6 +269,10 @@ final class KvState {
   /// @param ownsLease whether the lease was created only for this key's time to live
   /// @return the failure, or null on success
   private KvAnswer.@Nullable Failed attach(LeaseKind kind, long id, byte[] key, boolean ownsLease) {
+    if (kind == LeaseKind.DEADLINE) {
+      Entry _ = state.overwrite(kind.attached(id, key), KvLayout.attachment(false));
+      return null;
+    }
     Lease lease = Lease.find(state, kind, id);
     if (lease == null) {
       return failed(KvFailure.NO_SUCH_LEASE, id);
@@ -295,6 +299,10 @@ final class KvState {
       return;
     }
     LeaseKind kind = LeaseKind.ofData(data);
+    if (kind == LeaseKind.DEADLINE) {
+      Invariant.check(state.erase(kind.attached(id, key)), "a deadline must be in the index");
+      return;
+    }
     Lease lease = Invariant.present(Lease.find(state, kind, id), "a key's lease must exist");
     byte[] attached = kind.attached(id, key);
     Entry attachment =

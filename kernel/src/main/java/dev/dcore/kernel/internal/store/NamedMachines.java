@@ -100,7 +100,10 @@ public final class NamedMachines implements StateMachine {
   }
 
   private byte[] apply(StoreTransaction transaction, StateWriter state) throws UnknownCommand {
-    byte[] encodedAnswer = keyValues.apply(KvMessages.MUTATIONS.encode(transaction.keys()), state);
+    byte[] encodedAnswer =
+        transaction.isExtended()
+            ? KvMachine.applyExtended(transaction, state)
+            : keyValues.apply(KvMessages.MUTATIONS.encode(transaction.keys()), state);
     KvAnswer answer =
         KvMessages.ANSWERS.decodeOrThrow(encodedAnswer, "an answer", UnknownCommand::new);
     if (!(answer instanceof KvAnswer.Decided outcome && outcome.succeeded())) {
@@ -208,7 +211,9 @@ public final class NamedMachines implements StateMachine {
               .formatted(steps, StoreTransaction.STEPS_MAX));
     }
     Refusal refusal =
-        keyValues.codedRefusal(KvMessages.MUTATIONS.encode(transaction.keys()), state);
+        transaction.isExtended()
+            ? keyValues.extendedRefusal(transaction, state)
+            : keyValues.codedRefusal(KvMessages.MUTATIONS.encode(transaction.keys()), state);
     for (int i = 0; i < steps && refusal.isEmpty(); i++) {
       Request step = Request.named(transaction.steps().get(i).command());
       refusal =

@@ -63,6 +63,9 @@ public final class StoreVersion {
   /// Log entries carry a [Fence].
   static final int FENCE = 8;
 
+  /// A [StoreTransaction] may be extended, and keys may have a deadline ([KeyExpiry]).
+  static final int EXTENDED_TRANSACTIONS = 8;
+
   /// A new store has a [TokenOrigin].
   static final int TOKEN_ORIGIN = 8;
 

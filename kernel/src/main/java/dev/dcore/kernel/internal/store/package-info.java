@@ -31,6 +31,7 @@
 /// | commands that are encoded as transactions | [TxnCommand], [KvSwap], [LargePut] |
 /// | the rules of each command version | [StoreVersion] |
 /// | leases, as in etcd's lessor | `Lease`, [LeaseDeadlines], [KvCompanion] |
+/// | listings and times to live in a transaction | [ListedRange], [KeyExpiry] |
 /// | etcd's own requests | [EtcdCommands], [EtcdQueries], [EtcdReads] |
 /// | limits | `StoreLimits`, [HistoryLimits], [KvResultSize]; [QuotaMachine] and [QuotaLedger] for quotas |
 ///
@@ -40,3 +41,9 @@
 package dev.dcore.kernel.internal.store;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// A transaction's time to live is a deadline in the state, not a lease. A lease for each key would
+// cost a third record, a timer on the leader and a log entry at its expiry, and a lock's lease
+// would queue behind millions of them. A lease shared by many keys could be revoked by one owner.

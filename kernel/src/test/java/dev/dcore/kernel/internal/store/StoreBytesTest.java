@@ -36,6 +36,12 @@ class StoreBytesTest {
         "kv-",
         KvMessages.TRANSACTIONS,
         Map.of("store-transaction", new StoreTransaction(keys, List.of(step))));
+    var listed = List.of(new ListedRange(KvOp.only(new byte[] {'k'}), 1, 2, 3));
+    var ttls = List.of(new StoreTransaction.TimeToLive(4));
+    check(
+        "kv-",
+        KvMessages.EXTENDED_TRANSACTIONS,
+        Map.of("extended-transaction", new StoreTransaction(keys, List.of(step), listed, ttls)));
     check("kv-query-", KvMessages.QUERIES, StoreSamples.queries());
     check("kv-answer-", KvMessages.ANSWERS, StoreSamples.answers());
     for (Map.Entry<String, ClientMessage> each : StoreSamples.clientMessages().entrySet()) {

@@ -132,7 +132,7 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public TextKeyValues keyValues() {
-    return session.apis(storeTimeout).keyValues();
+    return session.apis(storeTimeout).keyValues().withCodec(payloads);
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.dcore.node.internal.assembly;
 
 import dev.dcore.io.internal.platform.Platform;
 import dev.dcore.node.Codec;
-import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.internal.context.OrderlyStop;
 import dev.dcore.node.internal.context.Scheduler;
@@ -42,7 +41,7 @@ final class ClientSession {
 
   /// The APIs for keys, queues, topics and CRDTs, all configured with the same request timeout.
   record Apis(
-      StorePort store, TextKeyValues keyValues, Queues queues, Topics topics, CrdtSession crdts) {}
+      StorePort store, Utf8KeyValues keyValues, Queues queues, Topics topics, CrdtSession crdts) {}
 
   /// The state that belongs to one client name. Locks are held under this name, through the leases
   /// of `sessions`. The configuration and the service catalogue use the same sessions.

@@ -147,7 +147,7 @@ public final class MemberNode extends Node {
 
   @Override
   public TextKeyValues keyValues() {
-    return store.keyValues();
+    return store.keyValues().withCodec(features.messaging.payloads());
   }
 
   @Override

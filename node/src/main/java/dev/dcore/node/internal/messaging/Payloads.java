@@ -10,6 +10,7 @@ import dev.dcore.node.internal.base.json.CheckedFormat;
 import dev.dcore.node.internal.base.json.Declared;
 import dev.dcore.node.internal.base.json.SealedArguments;
 import dev.dcore.node.internal.base.json.Variants;
+import dev.dcore.node.internal.store.ValueCodec;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes users' messages, jobs and replies. Byte arrays bypass the codec.
 /// Thread-safe.
-public final class Payloads {
+public final class Payloads implements ValueCodec {
   /// Thrown if a message is a valid subtype (*variant*) of a sealed type, but not the variant that
   /// the subscriber asked for. The subscriber skips the message.
   public static final class OtherVariant extends IOException {
@@ -69,6 +70,7 @@ public final class Payloads {
   /// type. If `type` is one variant of a sealed type, the encoding includes the variant's name,
   /// because other variants may share the queue or topic. Variant names are omitted if they would
   /// make the result exceed `bytesMax`.
+  @Override
   public byte[] encodeFor(@Nullable Object value, Class<?> type, int bytesMax) throws IOException {
     byte[] plain = encodeOuter(value, type, bytesMax);
     return value == null ? plain : withInnerNames(plain, value, type, bytesMax);
@@ -107,6 +109,7 @@ public final class Payloads {
     return plain;
   }
 
+  @Override
   public <T> T decode(byte[] body, Class<T> type) throws IOException {
     return type.equals(byte[].class) ? type.cast(body) : codec.decode(body, type);
   }
@@ -136,6 +139,7 @@ public final class Payloads {
   }
 
   /// Returns a function that decodes bytes as this type and encodes the result again.
+  @Override
   public Reencoding reencoding(Class<?> type) {
     return codec instanceof CheckedFormat format && type != byte[].class
         ? new BuiltInReencoding(format, type)

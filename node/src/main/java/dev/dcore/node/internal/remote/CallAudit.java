@@ -208,6 +208,9 @@ final class CallAudit {
         entry.failed(failed.failure().code());
       }
       describeTransaction(entry, storeTxn.keys(), decision, !storeTxn.steps().isEmpty());
+      if (!(decision instanceof KvAnswer.Decided)) {
+        storeTxn.listed().forEach(listed -> entry.name(listed.range()));
+      }
       if (!(decision instanceof KvAnswer.Decided decided) || decided.succeeded()) {
         for (StoreTransaction.Step step : storeTxn.steps()) {
           // Split the step into the target state machine's name and its command.

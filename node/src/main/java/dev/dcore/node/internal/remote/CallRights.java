@@ -7,6 +7,7 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.internal.recipes.catalogue.CatalogueKeys;
 import dev.dcore.kernel.internal.recipes.configuration.ConfigurationKeys;
 import dev.dcore.kernel.internal.store.KvMachine;
+import dev.dcore.kernel.internal.store.ListedRange;
 import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.StoreTransaction;
 import dev.dcore.kernel.internal.store.access.Kind;
@@ -177,7 +178,11 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> readKey) {
         return refusal;
       }
     }
-    return transactionRefusal(transaction.keys());
+    Refusal refusal = transactionRefusal(transaction.keys());
+    for (ListedRange listed : transaction.listed()) {
+      refusal = refusal.or(pass.refusal(READ, listed.range()));
+    }
+    return refusal;
   }
 
   Refusal commandRefusal(String machine, byte[] command) throws MalformedFrame {

@@ -273,7 +273,12 @@ public final class KvApi {
       @Param(PREFIX) byte @Nullable [] prefix,
       @Param("The last key on the previous page.") byte @Nullable [] after,
       @Param(min = 1, orElse = "1000") int limit,
-      @Param(value = READ, orElse = "linearizable") ReadLevel read) {}
+      @Param(value = READ, orElse = "linearizable") ReadLevel read,
+      @Param(
+              value =
+                  "The `revision` of the first page, to continue the same snapshot; 0 for the latest.",
+              orElse = "0")
+          long revision) {}
 
   public record Page(
       @Field(flat = true) Origin origin,

@@ -188,7 +188,8 @@ record KvRoutes(StoreFeature store) {
     KeyRange range = KvApi.range(params.prefix());
     byte[] after = params.after();
     var scan =
-        new KvQuery.Scan(after == null ? range : range.after(after), params.limit(), false, 0);
+        new KvQuery.Scan(
+            after == null ? range : range.after(after), params.limit(), false, params.revision());
     AllowedKeys allowed = allowed();
     KvAnswer.Found found =
         await(
@@ -200,7 +201,7 @@ record KvRoutes(StoreFeature store) {
         store.origin(),
         found.items().stream().map(Item::of).toList(),
         found.more(),
-        found.revision());
+        params.revision() == 0 ? found.revision() : params.revision());
   }
 
   private KvApi.DeletedAll deleteAll(KvApi.DeleteAll params) throws RequestRefused {

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// A copy of all keys with a given prefix, and their values, at one revision. The keys are read in
 /// pages. The listing starts over if its revision is compacted before the last page.
@@ -51,12 +52,23 @@ public record Listing(SortedMap<String, String> keys, long revision) {
   /// Passes each key with the prefix to the visitor, all of one revision, which it returns.
   static long visit(KeyValues store, byte[] prefix, ReadLevel level, Consumer<KvItem> visitor)
       throws ExecutionException, InterruptedException {
+    return visitWhile(
+        store,
+        prefix,
+        level,
+        item -> {
+          visitor.accept(item);
+          return true;
+        });
+  }
+
+  /// Like [#visit], but stops once the visitor returns false.
+  static long visitWhile(KeyValues store, byte[] prefix, ReadLevel level, Predicate<KvItem> visitor)
+      throws ExecutionException, InterruptedException {
     KvAnswer.Found page = store.list(prefix, null, PAGE_KEYS, level).get();
     long revision = page.revision();
-    page.items().forEach(visitor);
-    while (page.more()) {
+    while (page.items().stream().allMatch(visitor) && page.more()) {
       page = store.listAt(prefix, page.items().getLast().key(), PAGE_KEYS, revision).get();
-      page.items().forEach(visitor);
     }
     return revision;
   }

@@ -2,6 +2,7 @@ package dev.dcore.node.internal.store;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.store.KvMessages;
+import dev.dcore.kernel.internal.store.ListedRange;
 import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.StoreTransaction;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
@@ -77,7 +78,13 @@ public final class MachineSteps {
 
   /// Commits the key-value transaction and all collected commands as one log entry.
   public CompletableFuture<KvAnswer.Decided> commit(KvMutation.Txn keys) {
-    byte[] command = KvMessages.TRANSACTIONS.encode(new StoreTransaction(keys, steps));
+    return commit(keys, List.of(), List.of());
+  }
+
+  /// Like [#commit(KvMutation.Txn)], for a [StoreTransaction] that may be extended.
+  CompletableFuture<KvAnswer.Decided> commit(
+      KvMutation.Txn keys, List<ListedRange> listed, List<StoreTransaction.TimeToLive> ttls) {
+    byte[] command = new StoreTransaction(keys, steps, listed, ttls).encode();
     Commit commit = () -> store.write(port -> submit(port, command));
     for (UnaryOperator<Commit> wrapper : aroundCommit) {
       commit = wrapper.apply(commit);

@@ -1,6 +1,7 @@
 package dev.dcore.node.internal.store;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.store.StoreTransaction.TimeToLive;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
@@ -11,6 +12,7 @@ import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.TextTransaction;
 import dev.dcore.node.internal.base.Texts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// A transaction with optimistic concurrency control. An attempt buffers its writes and records the
 /// revision of each key that it reads. The commit succeeds only if none of those keys has changed,
 /// so transactions are serializable even though their reads may be stale. After a conflict, the
-/// transaction waits in a local queue for the contended keys ([HotKeys]) before it tries again.
+/// transaction waits in a local queue for the contended keys ([HotKeys]) before it tries again. A
+/// listed prefix is validated as a whole ([ListedPrefixes]), and has a queue like a key.
 ///
 /// If the agents have separate standalone stores, a client may read from one store and, after a
 /// failover, commit to another. Equal revisions then prove nothing, so the commit compares the
@@ -63,8 +66,13 @@ public final class OptimisticTransaction extends TextTransaction {
   /// The read set of this attempt. All its keys are in [#cache].
   private final Set<String> readSet = new TreeSet<>();
 
-  /// The write set of this attempt. An empty value means that the key is deleted.
-  private final Map<String, Optional<String>> writeSet = new TreeMap<>();
+  private ListedPrefixes listed = new ListedPrefixes();
+
+  /// The write set of this attempt.
+  private final Map<String, Write> writeSet = new TreeMap<>();
+
+  /// @param value null if the key is deleted
+  private record Write(byte @Nullable [] value, TimeToLive timeToLive) {}
 
   /// Tracks the keys that this transaction read and a nested transaction then overwrote. Each key
   /// maps to the number of the attempt in which that first happened. Attempts are numbered by
@@ -87,10 +95,18 @@ public final class OptimisticTransaction extends TextTransaction {
 
   @Override
   public Optional<String> get(String key) throws GroupFailed, InterruptedException {
+    return read(key).map(Texts::of);
+  }
+
+  Optional<byte[]> read(String key) throws GroupFailed, InterruptedException {
     requireRunning();
-    Optional<String> buffered = writeSet.get(key);
+    Write buffered = writeSet.get(key);
     if (buffered != null) {
-      return buffered;
+      return Optional.ofNullable(buffered.value);
+    }
+    String prefix = readSet.contains(key) ? null : listed.prefixOf(key);
+    if (prefix != null) {
+      return Optional.ofNullable(listed.list(store, prefix).get(key));
     }
     Optional<KvItem> found = cache.get(key);
     if (found == null) {
@@ -99,19 +115,48 @@ public final class OptimisticTransaction extends TextTransaction {
       cache.put(key, found);
     }
     readSet.add(key);
-    return found.map(item -> Texts.of(item.value()));
+    return found.map(KvItem::value);
+  }
+
+  @Override
+  public SortedMap<String, String> list(String prefix) throws GroupFailed, InterruptedException {
+    SortedMap<String, String> keys = new TreeMap<>();
+    readAll(prefix).forEach((key, value) -> keys.put(key, Texts.of(value)));
+    return keys;
+  }
+
+  SortedMap<String, byte[]> readAll(String prefix) throws GroupFailed, InterruptedException {
+    requireRunning();
+    SortedMap<String, byte[]> keys = new TreeMap<>(listed.list(store, prefix));
+    writeSet.forEach(
+        (key, write) -> {
+          if (write.value == null) {
+            keys.remove(key);
+          } else if (ListedPrefixes.covers(prefix, key)) {
+            keys.put(key, write.value);
+          }
+        });
+    return keys;
   }
 
   @Override
   public void put(String key, String value) {
-    requireRunning();
-    writeSet.put(key, Optional.of(value));
+    write(key, Texts.utf8(value), TimeToLive.NONE);
+  }
+
+  @Override
+  public void put(String key, String value, Duration timeToLive) {
+    write(key, Texts.utf8(value), TimeToLive.of(timeToLive));
   }
 
   @Override
   public void delete(String key) {
+    write(key, null, TimeToLive.NONE);
+  }
+
+  void write(String key, byte @Nullable [] value, TimeToLive timeToLive) {
     requireRunning();
-    writeSet.put(key, Optional.empty());
+    writeSet.put(key, new Write(value, timeToLive));
   }
 
   /// Returns the collector to which queues and topics add their commands for the transaction's
@@ -119,13 +164,17 @@ public final class OptimisticTransaction extends TextTransaction {
   ///
   /// @throws IllegalArgumentException if the transaction is a mock or a fake
   public static MachineSteps stepsOf(TextTransaction transaction) {
+    return of(transaction).steps;
+  }
+
+  static OptimisticTransaction of(TextTransaction transaction) {
     if (!(transaction instanceof OptimisticTransaction optimistic)) {
       throw new IllegalArgumentException(
           "expected the transaction that transact() passes to its callback, but got "
               + transaction);
     }
     optimistic.requireRunning();
-    return optimistic.steps;
+    return optimistic;
   }
 
   private void requireRunning() {
@@ -151,6 +200,7 @@ public final class OptimisticTransaction extends TextTransaction {
       // join the queue. Committing now would make them conflict.
       contended.addAll(
           store.hotKeys().among(readSet.stream().filter(writeSet::containsKey).toList()));
+      contended.addAll(store.hotKeys().among(updatedPrefixes()));
       if (!contended.isEmpty()) {
         return false;
       }
@@ -162,20 +212,32 @@ public final class OptimisticTransaction extends TextTransaction {
       reads.add(new KvOp.Get(Texts.utf8(key)));
     }
     List<KvOp> writes = new ArrayList<>();
-    writeSet.forEach((key, value) -> writes.add(toWriteOp(Texts.utf8(key), value)));
-    if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty()) {
+    writeSet.forEach((key, each) -> writes.add(toWriteOp(Texts.utf8(key), each.value)));
+    if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty() && listed.ranges().isEmpty()) {
       return true;
     }
     long startNanos = store.scheduler().nanoTime();
     KvAnswer.Decided decided = sendCommit(compares, writes, reads);
     if (decided.succeeded()) {
-      writeSet.forEach((key, value) -> cache.put(key, item(key, value, decided.revision())));
+      writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
       enclosing().forEach(each -> writeSet.keySet().forEach(key -> each.onNestedWrite(key, this)));
     } else {
       onConflict(decided);
     }
     turns.committed(cache, store.scheduler().nanoTime() - startNanos);
     return decided.succeeded();
+  }
+
+  /// Returns the listed prefixes under which this attempt writes.
+  private List<String> updatedPrefixes() {
+    return listed.prefixes().stream()
+        .filter(prefix -> writeSet.keySet().stream().anyMatch(key -> key.startsWith(prefix)))
+        .toList();
+  }
+
+  /// Returns the key or the listed prefix by which this attempt has read a key, or null.
+  private @Nullable String readBy(String key) {
+    return readSet.contains(key) ? key : listed.prefixOf(key);
   }
 
   /// Returns the transactions on the same store in which this transaction is nested, innermost
@@ -191,7 +253,8 @@ public final class OptimisticTransaction extends TextTransaction {
   }
 
   private void requireNotOverwrittenAgain(String key) {
-    if (readSet.contains(key) && overwritten.getOrDefault(key, conflicts) < conflicts) {
+    String read = readBy(key);
+    if (read != null && overwritten.getOrDefault(read, conflicts) < conflicts) {
       throw new IllegalStateException(
           "a nested transact keeps writing the key \""
               + key
@@ -201,8 +264,9 @@ public final class OptimisticTransaction extends TextTransaction {
   }
 
   private void onNestedWrite(String key, OptimisticTransaction nested) {
-    if (readSet.contains(key)) {
-      overwritten.putIfAbsent(key, conflicts);
+    String read = readBy(key);
+    if (read != null) {
+      overwritten.putIfAbsent(read, conflicts);
     } else {
       // Cache the new value. A later local read could return the old value, which would cause a
       // conflict and run the nested transaction again.
@@ -250,7 +314,11 @@ public final class OptimisticTransaction extends TextTransaction {
   }
 
   private KvAnswer.Decided send(KvMutation.Txn keys) throws GroupFailed, InterruptedException {
-    return Utf8KeyValues.await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
+    List<TimeToLive> all = writeSet.values().stream().map(Write::timeToLive).toList();
+    List<TimeToLive> ttls = all.stream().allMatch(TimeToLive.NONE::equals) ? List.of() : all;
+    boolean plain = steps.isEmpty() && listed.ranges().isEmpty() && ttls.isEmpty();
+    return Utf8KeyValues.await(
+        plain ? store.transact(keys) : steps.commit(keys, listed.ranges(), ttls));
   }
 
   /// Refreshes the cache from the answer, or by reading the keys again, and records which keys are
@@ -268,6 +336,7 @@ public final class OptimisticTransaction extends TextTransaction {
         contended.add(key);
       }
     }
+    contended.addAll(conflicts >= CONFLICTS_TOLERATED ? listed.prefixes() : updatedPrefixes());
   }
 
   /// Resets the attempt, and waits for its turn on the contended keys.
@@ -280,8 +349,9 @@ public final class OptimisticTransaction extends TextTransaction {
           ErrorCode.CONFLICT,
           "the transaction keeps conflicting with other writes to its keys; try again");
     }
-    contended.retainAll(readSet);
+    contended.removeIf(key -> !readSet.contains(key) && !listed.prefixes().contains(key));
     readSet.clear();
+    listed = new ListedPrefixes();
     writeSet.clear();
     steps.clear();
     if (!turns.covers(contended) && turns.await(contended, cache)) {
@@ -297,8 +367,8 @@ public final class OptimisticTransaction extends TextTransaction {
 
   /// Builds the cache entry for a key that was just written. Only the value and the revision are
   /// meaningful, because transactions use no other metadata.
-  private static Optional<KvItem> item(String key, Optional<String> value, long revision) {
-    return value.map(text -> new KvItem(Texts.utf8(key), Texts.utf8(text), 0, revision, 0, 0));
+  private static Optional<KvItem> item(String key, byte @Nullable [] value, long revision) {
+    return Optional.ofNullable(value).map(it -> new KvItem(Texts.utf8(key), it, 0, revision, 0, 0));
   }
 
   private static KvCompare unchanged(String key, Optional<KvItem> found) {
@@ -307,9 +377,7 @@ public final class OptimisticTransaction extends TextTransaction {
         .orElseGet(() -> KvCompare.absent(Texts.utf8(key)));
   }
 
-  private static KvOp toWriteOp(byte[] key, Optional<String> value) {
-    return value
-        .<KvOp>map(text -> new KvOp.Put(key, Texts.utf8(text)))
-        .orElseGet(() -> KvOp.Delete.of(key));
+  private static KvOp toWriteOp(byte[] key, byte @Nullable [] value) {
+    return value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, value);
   }
 }

@@ -22,7 +22,6 @@ import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
-import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.internal.context.Feature;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.endpoints.Served;
@@ -159,9 +158,9 @@ public final class StoreFeature implements Feature, Served {
     port.guard(StorePort.KEYS, _ -> transactionRefusal());
   }
 
-  /// Returns [Refusal#NONE] if a transaction may combine keys with jobs or messages, and otherwise
-  /// the reason why not. Such a transaction can be atomic only if the keys are in the replicated
-  /// store too.
+  /// Returns [Refusal#NONE] if a transaction may do more than get, put and delete keys, and
+  /// otherwise the reason why not. Such a transaction can be atomic only if the keys are in the
+  /// replicated store too.
   ///
   /// These transactions are the only key-value commands that go through [#port()], so the check
   /// need not inspect the command.
@@ -170,8 +169,8 @@ public final class StoreFeature implements Feature, Served {
         ? Refusal.NONE
         : new Refusal(
             ErrorCode.FAILED_PRECONDITION,
-            "a transaction with jobs or messages needs the keys in the replicated store, and the"
-                + " coordinator is %s: use raft, or send the jobs and messages after the transaction"
+            "a transaction with jobs, messages, a listing or a time to live needs the keys in the"
+                + " replicated store, and the coordinator is %s: use raft, or do these outside the transaction"
                     .formatted(coordinator));
   }
 
@@ -458,7 +457,7 @@ public final class StoreFeature implements Feature, Served {
   /// Returns the [#sharedKeyValues] as strings.
   ///
   /// @throws IllegalStateException if the node has not connected to its coordinator yet
-  public TextKeyValues keyValues() {
+  public Utf8KeyValues keyValues() {
     if (connecting) {
       throw new IllegalStateException(
           context.name() + " has no keys until it has connected to its coordinator");

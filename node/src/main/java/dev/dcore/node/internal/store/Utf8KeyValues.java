@@ -1,19 +1,24 @@
 package dev.dcore.node.internal.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyChange;
 import dev.dcore.node.KeyValues;
+import dev.dcore.node.Records;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.Watch;
 import dev.dcore.node.internal.base.CallFuture;
 import dev.dcore.node.internal.base.Texts;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +31,7 @@ public final class Utf8KeyValues extends TextKeyValues {
   private final RenewedLeases leases;
   private final StorePort machines;
   private final BooleanSupplier mayChangeStores;
+  private @Nullable ValueCodec codec;
 
   /// @param leases renews the leases of this node or client
   /// @param mayChangeStores returns true if the agents have separate standalone stores, so that a
@@ -39,6 +45,18 @@ public final class Utf8KeyValues extends TextKeyValues {
     this.machines = machines;
     this.leases = leases;
     this.store = store;
+  }
+
+  /// Returns a view of the same keys that can open [#records].
+  public Utf8KeyValues withCodec(ValueCodec valueCodec) {
+    Utf8KeyValues view = new Utf8KeyValues(store, leases, machines, mayChangeStores);
+    view.codec = valueCodec;
+    return view;
+  }
+
+  @Override
+  public <T> Records<T> records(String prefix, Class<T> type) {
+    return new StoredRecords<>(this, Objects.requireNonNull(codec, "codec"), prefix, type);
   }
 
   @Override
@@ -74,6 +92,31 @@ public final class Utf8KeyValues extends TextKeyValues {
       return Listing.read(store, Texts.utf8(prefix)).keys();
     } catch (ExecutionException e) {
       throw failure(e);
+    }
+  }
+
+  @Override
+  public void forEach(String prefix, BiConsumer<String, String> action)
+      throws GroupFailed, InterruptedException {
+    stream(prefix, (key, value) -> action.accept(key, Texts.of(value)));
+  }
+
+  void stream(String prefix, BiConsumer<String, byte[]> action)
+      throws GroupFailed, InterruptedException {
+    try {
+      long _ =
+          Listing.visit(
+              store,
+              Texts.utf8(prefix),
+              ReadLevel.LINEARIZABLE,
+              item -> action.accept(Texts.of(item.key()), item.value()));
+    } catch (ExecutionException e) {
+      throw ErrorCode.of(e) == ErrorCode.COMPACTED
+          ? new GroupFailed(
+              ErrorCode.COMPACTED,
+              "the snapshot left the store's history before all its keys were visited: use a longer"
+                  + " prefix or a faster action, or keep a longer history")
+          : failure(e);
     }
   }
 
@@ -130,8 +173,14 @@ public final class Utf8KeyValues extends TextKeyValues {
     T result;
     try {
       result = work.run(transaction);
-    } catch (GroupFailed | InterruptedException e) {
+    } catch (InterruptedException e) {
       throw e;
+    } catch (GroupFailed e) {
+      // A record that cannot be read or replaced may be stale too.
+      if (e.code() != ErrorCode.FAILED_PRECONDITION || transaction.commit(false)) {
+        throw e;
+      }
+      return null;
     } catch (Exception | AssertionError | StackOverflowError thrown) {
       // Stale or inconsistent reads may have caused this failure. `commit(false)` validates the
       // reads without writing anything. Rethrow if they were current, and otherwise retry.
@@ -177,7 +226,7 @@ public final class Utf8KeyValues extends TextKeyValues {
     }
   }
 
-  private static GroupFailed failure(ExecutionException e) {
+  static GroupFailed failure(ExecutionException e) {
     return switch (e.getCause()) {
       case GroupFailed failed -> failed;
       case RuntimeException unchecked -> throw unchecked;

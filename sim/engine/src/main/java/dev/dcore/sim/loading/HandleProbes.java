@@ -41,7 +41,7 @@ final class HandleProbes implements ClassFileTransformer {
   private static final Pattern HANDLE =
       Pattern.compile(
           "dev/dcore/(node/(TextKeyValues|KeyValues|TextTransaction|JobQueue|Job|KeptTopic"
-              + "|ReplicatedMachine)|io/coordinators/(Lock|FencedLock|Grant|Counter|Barrier))");
+              + "|Records|ReplicatedMachine)|io/coordinators/(Lock|FencedLock|Grant|Counter|Barrier))");
 
   private static final Pattern WRITES =
       Pattern.compile(
@@ -120,6 +120,7 @@ final class HandleProbes implements ClassFileTransformer {
     return switch (api + "." + name) {
       case "TextKeyValues.transact" -> Role.TRANSACTION;
       case "TextTransaction.get", "Job.body" -> Role.LOCAL_READ;
+      case "TextTransaction.list", "Records.getIn", "Records.listIn" -> Role.LOCAL_READ;
       case "TextTransaction.put", "TextTransaction.delete" -> Role.BUFFERED_WRITE;
       case "TextTransaction.awaitNextAttempt" -> Role.CONFLICT;
       case "JobQueue.handle" -> Role.ATTEMPT;

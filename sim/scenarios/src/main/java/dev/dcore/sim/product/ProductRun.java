@@ -100,6 +100,9 @@ final class ProductRun {
     if (!settings.swarm() || simulation.choices("product").choice("ordered").chance(0.25)) {
       workloads.put("pipelines", new Pipelines());
     }
+    if (!settings.swarm() || simulation.choices("product").choice("tickets").chance(0.2)) {
+      workloads.put("tickets", new Tickets(runState));
+    }
   }
 
   /// Selects the features or procedures of this run. Normally it selects all of them. In swarm

@@ -41,6 +41,7 @@ import dev.dcore.node.KeyChange;
 import dev.dcore.node.MemberAggregates;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
+import dev.dcore.node.Records;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
@@ -162,6 +163,21 @@ final class Rows {
             keys.transact(
                 transaction -> {
                   transaction.put(value, transaction.get(name).orElseThrow() + value);
+                  return true;
+                }),
+        this::hasKey);
+  }
+
+  @Row(name = "store a record that expires")
+  Use putRecord() {
+    TextKeyValues keys = dcore.keyValues();
+    Records<String> records = keys.records("", String.class);
+    return stored(
+        value ->
+            keys.transact(
+                transaction -> {
+                  var _ = records.listIn(transaction, value);
+                  records.putIn(transaction, value, value, Duration.ofDays(1));
                   return true;
                 }),
         this::hasKey);

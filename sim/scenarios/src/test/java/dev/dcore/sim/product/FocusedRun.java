@@ -22,6 +22,10 @@ public final class FocusedRun {
     return run(seed, log, _ -> List.of(new Pipelines()));
   }
 
+  public static RunResult ofTickets(long seed, RunChoices log) {
+    return run(seed, log, runState -> List.of(new Tickets(runState)));
+  }
+
   public static RunResult ofTopics(long seed, RunChoices log) {
     return run(
         seed,

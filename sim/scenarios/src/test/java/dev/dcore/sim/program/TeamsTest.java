@@ -635,6 +635,17 @@ final class TeamsTest {
     }
   }
 
+  /// Its own listing shows only its keys, but the commit's outcome would tell it about the others.
+  @Test
+  void aTransactionListsOnlyAPrefixThatItMayReadInFull() throws Exception {
+    try (DcoreClient client = javaClient(granted("shoe", "shoe"))) {
+      client.keyValues().put("shoe/1", "own");
+
+      assertEquals(1, client.keyValues().transact(tx -> tx.list("shoe")).size());
+      assertForbidden(() -> client.keyValues().transact(tx -> tx.list("sho")));
+    }
+  }
+
   @Test
   void aClientAttachesNoKeyToAnotherTeamsLease() throws Exception {
     try (DcoreClient client = javaClient(granted("thief", "thief"))) {

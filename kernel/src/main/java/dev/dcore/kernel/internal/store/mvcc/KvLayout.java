@@ -18,6 +18,7 @@ import java.util.Arrays;
 /// e lease:8       the encoded Lease              lease of etcd's API
 /// a lease:8 key   01 if ownsLease, else empty    attachment to a native lease
 /// b lease:8 key   01 if ownsLease, else empty    attachment to an etcd lease
+/// x time:8 key    empty                          attachment to a deadline
 /// c               revision:8                     last compaction through etcd's API
 /// i               id:8                           cluster id in etcd's API
 /// t               time:8                         checkpoint of the long leases that have none

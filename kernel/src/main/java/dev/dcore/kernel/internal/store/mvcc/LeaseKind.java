@@ -5,14 +5,18 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import java.nio.ByteBuffer;
 
-/// The two namespaces of leases. They are separate because etcd's clients choose their own lease
-/// ids, which must not collide with those of the native API.
+/// The namespaces of leases. They are separate because etcd's clients choose their own lease ids,
+/// which must not collide with those of the native API.
 ///
 /// Each lease is stored as one record, plus one *attachment* record for each user key that is
 /// attached to it. The methods of this enum build the keys of those records (see [KvLayout]).
 public enum LeaseKind {
   NATIVE(1, 'l', 'a'),
-  ETCD(2, 'e', 'b');
+  ETCD(2, 'e', 'b'),
+
+  /// Stands in for the lease of a key that expires at a fixed logical time. The id encodes that
+  /// time. There are attachments but no lease records, so nobody can renew or revoke it.
+  DEADLINE(3, 'w', 'x');
 
   /// The length of a lease record's key: a prefix byte and the lease id. In an attachment record's
   /// key, the user's key follows at this offset.
@@ -34,7 +38,8 @@ public enum LeaseKind {
   ///
   /// @param data the key's record. The key must have a lease
   public static LeaseKind ofData(Entry data) {
-    return data.value()[0] == ETCD.mark ? ETCD : NATIVE;
+    byte mark = data.value()[0];
+    return mark == ETCD.mark ? ETCD : mark == DEADLINE.mark ? DEADLINE : NATIVE;
   }
 
   public boolean isLease(byte[] key) {
@@ -56,6 +61,10 @@ public enum LeaseKind {
         .putLong(id)
         .put(key)
         .array();
+  }
+
+  public KeyRange attachments() {
+    return KeyRange.ofPrefix(new byte[] {attachmentPrefix});
   }
 
   public KeyRange allAttached(long id) {
