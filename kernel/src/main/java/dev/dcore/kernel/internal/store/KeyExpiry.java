@@ -111,6 +111,10 @@ final class KeyExpiry {
     return first == null ? Companion.NEVER : Math.max(retryNanos, awaitedNanos() - offsetNanos);
   }
 
+  boolean isDue(long nowNanos) {
+    return first != null && dueNanos() <= nowNanos;
+  }
+
   byte[] next(long nowNanos) {
     retryNanos = nowNanos + KvCompanion.EXPIRY_RETRY_NANOS;
     return new byte[] {KvMessages.EXPIRE_KEYS};

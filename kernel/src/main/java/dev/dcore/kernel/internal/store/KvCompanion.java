@@ -136,9 +136,7 @@ final class KvCompanion extends WatchRequests {
       }
     }
     // Leases come first, because locks wait for them.
-    if (due.size() < max
-        && keyExpiry != null
-        && keyExpiry.dueNanos() <= Math.min(nowNanos, NEVER - 1)) {
+    if (due.size() < max && keyExpiry != null && keyExpiry.isDue(nowNanos)) {
       due.add(keyExpiry.next(nowNanos));
     }
     return due;

@@ -47,6 +47,9 @@ public final class OptimisticTransaction extends TextTransaction {
   /// start, because one rare write would then make many readers run one at a time.
   private static final int CONFLICTS_TOLERATED = 3;
 
+  private static final String NEEDS_UPGRADE =
+      "a listing or a time to live in a transaction needs release 0.8 on all voters: upgrade them";
+
   /// The innermost transaction of this thread, in any store.
   private static final ThreadLocal<@Nullable OptimisticTransaction> CURRENT = new ThreadLocal<>();
 
@@ -316,9 +319,15 @@ public final class OptimisticTransaction extends TextTransaction {
   private KvAnswer.Decided send(KvMutation.Txn keys) throws GroupFailed, InterruptedException {
     List<TimeToLive> all = writeSet.values().stream().map(Write::timeToLive).toList();
     List<TimeToLive> ttls = all.stream().allMatch(TimeToLive.NONE::equals) ? List.of() : all;
-    boolean plain = steps.isEmpty() && listed.ranges().isEmpty() && ttls.isEmpty();
-    return Utf8KeyValues.await(
-        plain ? store.transact(keys) : steps.commit(keys, listed.ranges(), ttls));
+    if (listed.ranges().isEmpty() && ttls.isEmpty()) {
+      return Utf8KeyValues.await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
+    }
+    try {
+      return Utf8KeyValues.await(steps.commit(keys, listed.ranges(), ttls));
+    } catch (GroupFailed e) {
+      // An older leader says only that it cannot read the command.
+      throw e.code() == ErrorCode.UNSUPPORTED ? new GroupFailed(e.code(), NEEDS_UPGRADE) : e;
+    }
   }
 
   /// Refreshes the cache from the answer, or by reading the keys again, and records which keys are

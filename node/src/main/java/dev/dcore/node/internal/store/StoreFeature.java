@@ -170,8 +170,7 @@ public final class StoreFeature implements Feature, Served {
         : new Refusal(
             ErrorCode.FAILED_PRECONDITION,
             "a transaction with jobs, messages, a listing or a time to live needs the keys in the"
-                + " replicated store, and the coordinator is %s: use raft, or do these outside the transaction"
-                    .formatted(coordinator));
+                + " replicated store, and the coordinator is %s: use raft".formatted(coordinator));
   }
 
   @Override
