@@ -100,7 +100,7 @@ final class ProductRun {
     if (!settings.swarm() || simulation.choices("product").choice("ordered").chance(0.25)) {
       workloads.put("pipelines", new Pipelines());
     }
-    if (!settings.swarm() || simulation.choices("product").choice("tickets").chance(0.2)) {
+    if (!settings.swarm() || simulation.choices("product").choice("listed").chance(0.15)) {
       workloads.put("tickets", new Tickets(runState));
     }
   }
