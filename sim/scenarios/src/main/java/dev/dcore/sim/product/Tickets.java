@@ -22,12 +22,12 @@ import java.util.Optional;
 final class Tickets implements FeatureWorkload {
   private static final String PREFIX = "tickets/";
   private static final int TICKETS_MAX = 2;
-  private static final Duration TTL = Duration.ofSeconds(4);
 
-  /// How long a ticket must last, if the leader's clock runs up to a tenth too fast.
-  private static final long LIFE_NANOS_MIN = TTL.toNanos() / 11 * 10;
-
-  private record Ticket(int attempt) {}
+  private record Ticket(int attempt) {
+    Duration ttl() {
+      return Duration.ofSeconds(attempt % 2 == 0 ? 2 : 8);
+    }
+  }
 
   private final RunState runState;
   private final List<Write> attempts = new ArrayList<>();
@@ -57,7 +57,7 @@ final class Tickets implements FeatureWorkload {
                     .transact(
                         keys -> {
                           if (tickets.listIn(keys, "").size() < TICKETS_MAX) {
-                            tickets.putIn(keys, String.valueOf(own.attempt), own, TTL);
+                            tickets.putIn(keys, String.valueOf(own.attempt), own, own.ttl());
                             Thread.sleep(load.millis(0, 500));
                           }
                           if (load.sometimes(0.1)) {
@@ -68,9 +68,13 @@ final class Tickets implements FeatureWorkload {
     check(seen.size() <= TICKETS_MAX, "%s sees too many tickets: %s", write, seen);
     seen.forEach(each -> attempts.get(each.attempt).markObserved());
     for (Write each : era == runState.era() ? earlier : List.<Write>of()) {
-      boolean mustLive = Simulated.nanos() - each.calledNanos < LIFE_NANOS_MIN;
-      boolean lives = seen.contains(new Ticket(attempts.indexOf(each)));
-      check(lives || !mustLive || !each.isDurable(runState), "%s has expired early", each);
+      Ticket ticket = new Ticket(attempts.indexOf(each));
+      // The leader's clock may run up to a tenth too fast.
+      boolean mustLive = Simulated.nanos() - each.calledNanos < ticket.ttl().toNanos() / 11 * 10;
+      check(
+          seen.contains(ticket) || !mustLive || !each.isDurable(runState),
+          "%s has expired early",
+          each);
     }
     return true;
   }

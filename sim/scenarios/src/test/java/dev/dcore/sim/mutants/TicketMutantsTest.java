@@ -26,8 +26,8 @@ class TicketMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "forgets-the-deadline-after-a-batch",
               STORE + "KeyExpiry.java",
-              "        first = readFirst();",
-              "        first = null;",
+              "first = readFirst();",
+              "first = null;",
               1));
 
   /// One run of the workload. [Zoo] reloads it for each mutant.
