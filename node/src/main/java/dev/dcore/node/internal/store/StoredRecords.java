@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 
 /// Implements [Records]. Every write reads its key in the same transaction, so it keeps the unknown
 /// fields of exactly the value that it replaces.
-final class StoredRecords<T> extends Records<T> {
+public final class StoredRecords<T> extends Records<T> {
   private final Utf8KeyValues store;
   private final ValueCodec codec;
   private final String base;
