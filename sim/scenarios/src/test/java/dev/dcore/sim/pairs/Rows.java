@@ -171,13 +171,17 @@ final class Rows {
   @Row(name = "store a record that expires")
   Use putRecord() {
     TextKeyValues keys = dcore.keyValues();
-    Records<String> records = keys.records("", String.class);
+    Records<byte[]> records = keys.records("", byte[].class);
     return stored(
         value ->
             keys.transact(
                 transaction -> {
                   var _ = records.listIn(transaction, value);
-                  records.putIn(transaction, value, value, Duration.ofDays(1));
+                  records.putIn(
+                      transaction,
+                      value,
+                      value.getBytes(StandardCharsets.UTF_8),
+                      Duration.ofDays(1));
                   return true;
                 }),
         this::hasKey);
