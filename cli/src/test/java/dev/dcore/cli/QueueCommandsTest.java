@@ -86,6 +86,46 @@ class QueueCommandsTest {
 
   @Test
   @Needs("posix")
+  void aDeadJobHoldsBackItsKeyAndTheDoctorSaysSo() throws Exception {
+    succeeds("put", "keyed", "one", "--key", "ann", "--attempts", "1");
+    succeeds("put", "keyed", "two", "--key", "ann");
+    JsonObject taken =
+        JsonObject.parse(succeeds("take", "keyed", "--json")).list("jobs").getFirst();
+    assertEquals("ann", taken.text("key"));
+    succeeds("release", "keyed", taken.text("receipt"));
+
+    run("take", "keyed").is(1, "no job is available");
+    assertTrue(succeeds("list", "keyed").contains("ann  held back  0 of 5"));
+    assertTrue(succeeds("list").contains("HELD BACK"));
+    assertTrue(doctor().contains("dead jobs hold back 1 key in the queue \"keyed\""), doctor());
+
+    succeeds("retry", "keyed", "--dead");
+    Path done = directory.resolve("keyed");
+    String command = "echo \"$DCORE_JOB_KEY $(cat)\" >>\"$0\"";
+    succeeds("work", "keyed", "--idle", "1s", "--", "sh", "-c", command, done.toString());
+    assertEquals(List.of("ann one", "ann two"), Files.readAllLines(done));
+    assertFalse(doctor().contains("hold back"));
+    run("put", "keyed", "x", "--key", "a\tb").is(2, "a job's key must");
+  }
+
+  private static String doctor() {
+    String out = CommandLineTest.run("doctor", "--data-dir", directory.toString()).out();
+    return out.replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aRetryEndsADelay() throws Exception {
+    String put = succeeds("put", "delayed", "x", "--delay", "1h", "--json");
+    String job = JsonObject.parse(put).number("job") + "";
+
+    assertEquals("retried 1 job\n", succeeds("retry", "delayed", job));
+
+    succeeds("take", "delayed");
+    run("retry", "delayed", job).is(1, "no dead or delayed job has this number");
+  }
+
+  @Test
+  @Needs("posix")
   void deadJobKeepsTheExitCodeOfItsCommand() {
     succeeds("put", "exit", "x", "--attempts", "1");
     succeeds("work", "exit", "--idle", "100ms", "--", "sh", "-c", "exit 7");

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.node.internal.base.Fakes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,11 @@ public abstract class Job<T> {
 
   /// Returns the deduplication ID from [JobOptions#id], or empty.
   public abstract String id();
+
+  /// Returns the key from [JobOptions#withKey], or empty.
+  public String key() {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Returns the number of this attempt, starting at 1.
   public abstract int attempt();
@@ -60,7 +66,8 @@ public abstract class Job<T> {
   /// and maximum number of attempts. Use this method for a recurring job. A plain `put` would not
   /// work, because the queue treats the ID of a completed job as a duplicate.
   ///
-  /// The successor keeps those fields of this job that the program's class lacks.
+  /// The successor also inherits this job's key, and runs before the key's other jobs. It keeps
+  /// those fields of this job that the program's class lacks.
   ///
   /// Do not call [#ackIn] before this method. Calling it afterwards has no effect.
   ///
@@ -87,6 +94,15 @@ public abstract class Job<T> {
   ///
   /// @return false if this worker no longer holds the job; see [#ack]
   public abstract CompletableFuture<Boolean> giveBack();
+
+  /// Postpones the job without counting the attempt, for example because a rate limit is reached.
+  /// The job keeps its place among the jobs with its key. A handler should return after this call.
+  ///
+  /// @param delay how long until a worker may take the job again
+  /// @return false if this worker no longer holds the job; see [#ack]
+  public CompletableFuture<Boolean> giveBack(Duration delay) {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Returns the default backoff after a failed attempt. It starts at one second and doubles with
   /// each attempt, up to 256 seconds, which gives a failed dependency time to recover.

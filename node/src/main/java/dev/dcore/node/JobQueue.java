@@ -140,7 +140,8 @@ public abstract class JobQueue<T> {
   /// @return false if the receipt is no longer valid; see [#ack]
   public abstract CompletableFuture<Boolean> extend(String receipt, Duration visibilityTimeout);
 
-  /// Returns a page of jobs in delivery order, with their bodies as bytes.
+  /// Returns a page of jobs in delivery order, with their bodies as bytes. Jobs that are held back
+  /// by an earlier job with their key come last.
   ///
   /// @param dead whether to list only dead jobs, which have no attempts left
   /// @param after [QueueAnswer.Jobs#last] of the previous page, or empty for the first page
@@ -159,9 +160,10 @@ public abstract class JobQueue<T> {
     throw new UnsupportedOperationException("lastFailure");
   }
 
-  /// Requeues a dead job and resets its attempts.
+  /// Makes a dead or delayed job available now, which ends a backoff. If the job has no attempts
+  /// left, they are reset.
   ///
-  /// @return false if the job is not dead
+  /// @return false if the job is neither dead nor delayed
   public abstract CompletableFuture<Boolean> retry(long job);
 
   /// Requeues all dead jobs and resets their attempts.
@@ -169,7 +171,8 @@ public abstract class JobQueue<T> {
   /// @return the number of jobs requeued
   public abstract CompletableFuture<Long> retryDead();
 
-  /// Deletes a job, whatever its state.
+  /// Deletes a job, whatever its state. If it has a key and is running, the key's next job is
+  /// delayed until its visibility timeout expires.
   ///
   /// @return false if there is no job with this number
   public abstract CompletableFuture<Boolean> delete(long job);

@@ -561,6 +561,43 @@ abstract class DcoreContract {
   }
 
   @Test
+  void jobsWithAKeyKeepTheirOrderWhenOneIsPostponedOrContinued() throws Exception {
+    JobQueue<String> queue = at(1).queue(own("keyed"), String.class);
+    JobOptions ann = JobOptions.DEFAULT.withKey("ann").withAttempts(1);
+    var _ = queue.put("first", ann).get();
+    at(1)
+        .keyValues()
+        .transact(
+            tx -> {
+              queue.putIn(tx, "second", ann);
+              queue.putIn(tx, "other", ann.withKey("bob"));
+              return true;
+            });
+    List<Job<String>> taken = queue.take(9, PATIENCE, Duration.ZERO).get();
+    assertEquals(List.of("ann", "bob"), taken.stream().map(Job::key).toList());
+
+    assertTrue(taken.getFirst().giveBack(Duration.ofDays(1)).get());
+    assertEquals(List.of(), queue.take(9, PATIENCE, Duration.ZERO).get());
+    var waiting = queue.take(9, PATIENCE, PATIENCE);
+    assertTrue(queue.retry(taken.getFirst().number()).get());
+    Job<String> first = waiting.get().getFirst();
+    at(1)
+        .keyValues()
+        .transact(
+            tx -> {
+              first.continueIn(tx, "continued", Duration.ZERO);
+              return true;
+            });
+
+    Job<String> continued = queue.take(9, PATIENCE, Duration.ZERO).get().getFirst();
+    assertEquals(List.of("ann", "continued"), List.of(continued.key(), continued.body()));
+    waiting = queue.take(9, PATIENCE, PATIENCE);
+    assertTrue(continued.ack().get());
+    assertEquals("second", waiting.get().getFirst().body());
+    assertTrue(queue.delete(waiting.get().getFirst().number()).get());
+  }
+
+  @Test
   void jobKeepsTheFailureOfItsHandlerOrOfItsBody() throws Exception {
     JobQueue<Price> prices = at(1).queue(own("failing"), Price.class);
     JobOptions once = new JobOptions("", Duration.ZERO, 1);

@@ -10,7 +10,6 @@ import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.cli.messages.MessageText;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.kernel.store.QueueAnswer;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.messaging.queue.QueueApi;
@@ -79,6 +78,12 @@ public final class QueueCommand extends CommandGroup {
     private @Nullable String id;
 
     @Option(
+        names = "--key",
+        paramLabel = "KEY",
+        description = "Jobs with the same key run one at a time, in order.")
+    private @Nullable String key;
+
+    @Option(
         names = "--delay",
         paramLabel = "TIME",
         description = "Delay before a worker can take the job.")
@@ -99,7 +104,7 @@ public final class QueueCommand extends CommandGroup {
     }
 
     private QueueApi.Put request(String text) {
-      return new QueueApi.Put(queue, id, delay, attempts, MessageText.bytes(text));
+      return new QueueApi.Put(queue, id, key, delay, attempts, MessageText.bytes(text));
     }
 
     /// Adds one job through this agent, and returns the agent so that the next job can use it too.
@@ -293,7 +298,8 @@ public final class QueueCommand extends CommandGroup {
       name = "list",
       description = {
         "Lists all queues, or the jobs in one queue.",
-        "Jobs are listed in delivery order."
+        "Jobs are listed in delivery order. Those that are held back by an earlier job with their "
+            + "key come last."
       })
   static final class ListJobs extends AskingCommand {
     private static final int BODY_CHARACTERS = 60;
@@ -335,21 +341,24 @@ public final class QueueCommand extends CommandGroup {
     }
 
     private static String queues(QueueApi.QueuePage listed) {
-      List<QueueAnswer.Counts> queues = listed.queues();
+      List<QueueApi.Counts> queues = listed.queues();
       if (queues.isEmpty()) {
         return "no queue has jobs\n";
       }
       List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("QUEUE", "WAITING", "DELAYED", "TAKEN", "DEAD"));
-      for (QueueAnswer.Counts each : queues) {
+      boolean heldBack = queues.stream().anyMatch(each -> each.heldBack() > 0);
+      rows.add(
+          List.of("QUEUE", "WAITING", "DELAYED", "TAKEN", "DEAD", heldBack ? "HELD BACK" : ""));
+      for (QueueApi.Counts each : queues) {
         String more = each.partial() ? "+" : "";
         rows.add(
             List.of(
                 each.queue(),
-                each.waiting() + more,
+                (each.waiting() - each.heldBack()) + more,
                 each.delayed() + more,
                 each.taken() + more,
-                each.dead() + more));
+                each.dead() + more,
+                heldBack ? each.heldBack() + more : ""));
       }
       return Output.table(rows) + (listed.more() ? NextPage.after(queues.getLast().queue()) : "");
     }
@@ -360,18 +369,23 @@ public final class QueueCommand extends CommandGroup {
       }
       List<List<String>> rows = new ArrayList<>();
       boolean failed = jobs.stream().anyMatch(job -> job.failure() != null);
-      rows.add(List.of("JOB", "STATE", "ATTEMPT", "AGE", "DUE", "BODY", failed ? "FAILURE" : ""));
+      rows.add(
+          List.of("JOB", "KEY", "STATE", "ATTEMPT", "AGE", "DUE", "BODY", failed ? "FAILURE" : ""));
       for (QueueApi.Listed job : jobs) {
         long due = job.dueMillis();
         rows.add(
             List.of(
                 String.valueOf(job.job()),
-                job.state().name().toLowerCase(Locale.ROOT),
+                Objects.requireNonNullElse(job.key(), "-"),
+                job.state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 job.attempt() + " of " + job.attempts(),
                 seconds(job.ageMillis()),
                 due == 0 ? "-" : "in " + seconds(due),
                 body(job),
                 Objects.requireNonNullElse(job.failure(), "").replaceAll("\\s+", " ")));
+      }
+      if (jobs.stream().allMatch(job -> job.key() == null)) {
+        rows.replaceAll(row -> Stream.concat(row.stream().limit(1), row.stream().skip(2)).toList());
       }
       return Output.table(rows)
           + (next == null ? "" : "there are more: continue with --after " + next + "\n");
@@ -421,13 +435,16 @@ public final class QueueCommand extends CommandGroup {
   /// `dcore queue retry`.
   @Command(
       name = "retry",
-      description = {"Requeues dead jobs and resets their attempts.", "Exits 1 if no job matches."})
+      description = {
+        "Requeues dead jobs and resets their attempts, or ends the backoff of a delayed job.",
+        "Exits 1 if no job matches."
+      })
   static final class Retry extends JobSelectionCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       requireOneChoice(false, "");
       QueueApi.Retried answer = agents.callStore(QueueApi.RETRY, new QueueApi.Retry(queue, job));
-      return print(answer, "retried", answer.retried(), "no dead job has this number");
+      return print(answer, "retried", answer.retried(), "no dead or delayed job has this number");
     }
   }
 

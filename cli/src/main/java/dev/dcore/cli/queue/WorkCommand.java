@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "work",
     description = {
       "Runs a command for each job, one job at a time.",
-      "The command gets the job on standard input, the job number in DCORE_JOB, the attempt "
+      "The command gets the job on standard input, the job number in DCORE_JOB, its key in DCORE_JOB_KEY, the attempt "
           + "number in DCORE_ATTEMPT and a fencing token in DCORE_FENCING_TOKEN. Exit code 0 "
           + "acknowledges the job. Any other code retries it with exponential backoff: one "
           + "second, then two, four and so on.",
@@ -173,6 +173,7 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
             .redirectOutput(Redirect.INHERIT)
             .redirectError(Redirect.INHERIT);
     builder.environment().put("DCORE_JOB", String.valueOf(job.receipt().job()));
+    builder.environment().put("DCORE_JOB_KEY", job.key());
     builder.environment().put("DCORE_ATTEMPT", String.valueOf(job.attempt()));
     builder.environment().put("DCORE_FENCING_TOKEN", String.valueOf(job.receipt().taken()));
     try {

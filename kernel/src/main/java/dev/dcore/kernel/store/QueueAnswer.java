@@ -72,6 +72,22 @@ public sealed interface QueueAnswer {
 
   /// The number of jobs in each [QueuedJob.State] of one queue.
   ///
+  /// @param waiting the jobs that wait for a worker, or for an earlier job with their key
   /// @param partial whether counting stopped at a limit, so that the numbers are lower bounds
-  record Counts(String queue, int waiting, int delayed, int taken, int dead, boolean partial) {}
+  /// @param heldBack how many of the waiting jobs wait for an earlier job with their key
+  /// @param deadKeys how many of the dead jobs have a key, which they hold back
+  record Counts(
+      String queue,
+      int waiting,
+      int delayed,
+      int taken,
+      int dead,
+      boolean partial,
+      int heldBack,
+      int deadKeys) {
+    /// Creates the counts of a queue whose jobs have no keys.
+    public Counts(String queue, int waiting, int delayed, int taken, int dead, boolean partial) {
+      this(queue, waiting, delayed, taken, dead, partial, 0, 0);
+    }
+  }
 }

@@ -14,6 +14,8 @@ import dev.dcore.kernel.annotations.Internal;
 ///   dead at this time instead
 /// @param taken the unique id of the log entry that assigned the job to a worker, or 0 if no worker
 ///   holds it
+/// @param key the key that orders the job among others, or an empty string
+/// @param heldBack whether an earlier job with the same key is unfinished
 @Api
 public record QueuedJob(
     long number,
@@ -23,7 +25,22 @@ public record QueuedJob(
     int attemptsMax,
     long putNanos,
     long dueNanos,
-    long taken) {
+    long taken,
+    String key,
+    boolean heldBack) {
+  /// Creates a job without a key.
+  public QueuedJob(
+      long number,
+      String id,
+      byte[] body,
+      int attempts,
+      int attemptsMax,
+      long putNanos,
+      long dueNanos,
+      long taken) {
+    this(number, id, body, attempts, attemptsMax, putNanos, dueNanos, taken, "", false);
+  }
+
   /// The state of a job at a given time.
   public enum State {
     /// The job is ready for a worker.
@@ -33,11 +50,16 @@ public record QueuedJob(
     /// A worker holds the job.
     TAKEN,
     /// The job has used up its attempts without being finished.
-    DEAD
+    DEAD,
+    /// The job waits for an earlier job with the same key.
+    HELD_BACK
   }
 
   /// Returns the job's state at a time on the log's clock, such as [QueueAnswer.Jobs#nowNanos].
   public State state(long nowNanos) {
+    if (heldBack) {
+      return State.HELD_BACK;
+    }
     if (dueNanos <= nowNanos) {
       return hasNoAttemptsLeft() ? State.DEAD : State.WAITING;
     }
@@ -52,10 +74,21 @@ public record QueuedJob(
     return attempts >= attemptsMax;
   }
 
+  /// Whether the job has a key.
+  ///
   /// @hidden
   @Internal
-  public QueuedJob withContent(String newId, byte[] newBody) {
-    return new QueuedJob(number, newId, newBody, attempts, attemptsMax, putNanos, dueNanos, taken);
+  public boolean hasKey() {
+    return !key.isEmpty();
+  }
+
+  /// Returns a copy with other values for the fields that never change.
+  ///
+  /// @hidden
+  @Internal
+  public QueuedJob withContent(String newId, String newKey, byte[] newBody) {
+    return new QueuedJob(
+        number, newId, newBody, attempts, attemptsMax, putNanos, dueNanos, taken, newKey, heldBack);
   }
 
   /// Returns a copy that a worker holds until `untilNanos`. This counts as one attempt.
@@ -63,16 +96,15 @@ public record QueuedJob(
   /// @hidden
   @Internal
   public QueuedJob taken(long entryId, long untilNanos) {
-    return new QueuedJob(
-        number, id, body, attempts + 1, attemptsMax, putNanos, untilNanos, entryId);
+    return progressed(attempts + 1, untilNanos, entryId);
   }
 
-  /// Returns a copy with a new due time.
+  /// Returns a copy with a new due time, which is not held back.
   ///
   /// @hidden
   @Internal
   public QueuedJob withDueTime(long atNanos) {
-    return new QueuedJob(number, id, body, attempts, attemptsMax, putNanos, atNanos, taken);
+    return progressed(attempts, atNanos, taken);
   }
 
   /// Returns a copy that its worker has released. The attempt still counts.
@@ -80,7 +112,7 @@ public record QueuedJob(
   /// @hidden
   @Internal
   public QueuedJob released(long atNanos) {
-    return new QueuedJob(number, id, body, attempts, attemptsMax, putNanos, atNanos, 0);
+    return progressed(attempts, atNanos, 0);
   }
 
   /// Returns a copy whose current attempt was cancelled, and therefore does not count.
@@ -88,7 +120,7 @@ public record QueuedJob(
   /// @hidden
   @Internal
   public QueuedJob givenBack(long atNanos) {
-    return new QueuedJob(number, id, body, attempts - 1, attemptsMax, putNanos, atNanos, 0);
+    return progressed(attempts - 1, atNanos, 0);
   }
 
   /// Returns a copy with the attempt count reset, which revives a dead job.
@@ -96,6 +128,11 @@ public record QueuedJob(
   /// @hidden
   @Internal
   public QueuedJob retried(long atNanos) {
-    return new QueuedJob(number, id, body, 0, attemptsMax, putNanos, atNanos, 0);
+    return progressed(0, atNanos, 0);
+  }
+
+  private QueuedJob progressed(int newAttempts, long newDueNanos, long newTaken) {
+    return new QueuedJob(
+        number, id, body, newAttempts, attemptsMax, putNanos, newDueNanos, newTaken, key, false);
   }
 }

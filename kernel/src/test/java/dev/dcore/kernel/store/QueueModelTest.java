@@ -87,7 +87,8 @@ class QueueModelTest {
 
   private QueueAnswer expected(QueueCommand command) {
     return switch (command) {
-      case QueueCommand.GiveBack _, QueueCommand.Clear _ -> throw new AssertionError("never drawn");
+      case QueueCommand.GiveBack _, QueueCommand.Clear _, QueueCommand.KeyedPut _ ->
+          throw new AssertionError("never drawn");
       case QueueCommand.Put put -> {
         set(
             new QueuedJob(
@@ -106,7 +107,7 @@ class QueueModelTest {
           set(held(number, by).stream().map(job -> job.withDueTime(now + nanos)).toList());
       case QueueCommand.Retry(String _, long number) ->
           set(dead(number).stream().map(job -> job.retried(now)).toList());
-      case QueueCommand.Delete(String _, long number) -> {
+      case QueueCommand.Delete(String _, long number, boolean _) -> {
         List<QueuedJob> all = number == 0 ? dead(0) : with(number);
         all.forEach(job -> model.remove(job.number()));
         yield changed(all.size());

@@ -20,6 +20,9 @@ public final class QueueSamples {
   public static Map<String, QueueCommand> commands() {
     Map<String, QueueCommand> all = new LinkedHashMap<>();
     all.put("put", new QueueCommand.Put("jobs", "order-7", BODY, SECOND, 5));
+    var put = new QueueCommand.Put("jobs", "order-7", BODY, SECOND, 5);
+    all.put("keyed-put", new QueueCommand.KeyedPut(put, "ann", 300));
+    all.put("delete-keyed", new QueueCommand.Delete("jobs", 300, true));
     all.put("take", new QueueCommand.Take("jobs", 10, 30 * SECOND));
     all.put("ack", new QueueCommand.Ack("jobs", 300, 305));
     all.put("release", new QueueCommand.Release("jobs", 300, 305, SECOND));
@@ -47,6 +50,10 @@ public final class QueueSamples {
     all.put("taken", new QueueAnswer.Taken(SECOND, List.of(JOB, JOB), 2 * SECOND, false));
     all.put("changed", new QueueAnswer.Changed(3));
     all.put("jobs", new QueueAnswer.Jobs(SECOND, List.of(JOB, JOB), BODY));
+    var heldBack = new QueuedJob(300, "", BODY, 0, 5, SECOND, SECOND, 0, "ann", true);
+    all.put("keyed-jobs", new QueueAnswer.Jobs(SECOND, List.of(heldBack), BODY));
+    var keyed = new QueueAnswer.Counts("jobs", 7, 2, 3, 4, false, 6, 1);
+    all.put("keyed-queues", new QueueAnswer.Queues(List.of(keyed), false));
     all.put("queues", new QueueAnswer.Queues(List.of(counts, counts), true));
     all.put(
         "failures",

@@ -79,6 +79,12 @@ public final class StoreVersion {
   /// A queue remembers more than the most recent ids of finished jobs.
   public static final int OLDER_JOB_IDS = 8;
 
+  /// A job may have a key.
+  public static final int JOB_KEYS = 8;
+
+  /// A retry of a delayed job ends its delay.
+  public static final int DELAYED_JOB_RETRIED = 8;
+
   /// A topic's default limits remove only messages that every subscriber has handled.
   public static final int UNREAD_MESSAGES_KEPT = 8;
 

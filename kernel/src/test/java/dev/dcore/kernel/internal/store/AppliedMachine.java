@@ -2,6 +2,7 @@ package dev.dcore.kernel.internal.store;
 
 import dev.dcore.kernel.internal.base.Abilities;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
+import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.Companion;
@@ -35,6 +36,16 @@ public final class AppliedMachine<C, Q, A> {
       MessageTable.Typed<C> commands,
       MessageTable.Typed<Q> questions,
       MessageTable.Typed<A> answers) {
+    this(name, machine, commands, questions, answers, new MemoryBytes());
+  }
+
+  public AppliedMachine(
+      String name,
+      StateMachine machine,
+      MessageTable.Typed<C> commands,
+      MessageTable.Typed<Q> questions,
+      MessageTable.Typed<A> answers,
+      OrderedBytes storage) {
     this.name = name;
     this.commands = commands;
     this.questions = questions;
@@ -42,8 +53,7 @@ public final class AppliedMachine<C, Q, A> {
     this.machines =
         new NamedMachines(new KvMachine(StoreLimits.DEFAULT), new TreeMap<>(Map.of(name, machine)));
     this.state =
-        new ReplicatedState(
-            new StateStore(new MemoryBytes()), machines, ReplicatedState.Config.DEFAULT);
+        new ReplicatedState(new StateStore(storage), machines, ReplicatedState.Config.DEFAULT);
   }
 
   public void allow(int storeVersion) {

@@ -234,7 +234,8 @@ final class CallAudit {
   private static void describeQueueCommand(AuditEntry entry, byte[] body, byte @Nullable [] answer)
       throws MalformedFrame {
     QueueCommand command = QueueMessages.COMMANDS.decode(body);
-    entry.operation(operation("queue.", command)).name(command.queue());
+    QueueCommand named = command instanceof QueueCommand.KeyedPut keyed ? keyed.put() : command;
+    entry.operation(operation("queue.", named)).name(command.queue());
     // Mark a `Take` command that returned no jobs as a no-op. Idle workers poll with this command
     // constantly, and would otherwise flood the log.
     if (command instanceof QueueCommand.Take

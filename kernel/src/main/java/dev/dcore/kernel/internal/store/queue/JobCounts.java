@@ -13,12 +13,13 @@ import java.util.Map;
 /// Counts the jobs of several queues by state, scanning only a limited number of jobs in total.
 ///
 /// Each queue has an index with separate key ranges for jobs that are waiting, dead (out of
-/// attempts), or not yet due. The limit is divided equally among all ranges, and whatever a short
-/// range leaves unused is divided among the others. A large backlog in one range therefore cannot
-/// keep the other ranges from being counted.
+/// attempts), not yet due, or held back. The limit is divided equally among all ranges, and
+/// whatever a short range leaves unused is divided among the others. A large backlog in one range
+/// therefore cannot keep the other ranges from being counted.
 final class JobCounts {
   private final String queue;
   private final Map<State, Integer> byState = new EnumMap<>(State.class);
+  private int deadKeys;
   private boolean partial;
 
   /// A range of one queue's index that has not been counted yet.
@@ -42,6 +43,10 @@ final class JobCounts {
             new PendingRange(counts, QueueState.due(counts.queue, noAttemptsLeft, nowNanos)));
         uncounted.add(
             new PendingRange(counts, QueueState.notDue(counts.queue, noAttemptsLeft, nowNanos)));
+      }
+      KeyRange heldBack = KeyRange.ofPrefix(JobKeys.heldBack(counts.queue));
+      if (!state.list(heldBack, 1, Order.ASCENDING).isEmpty()) {
+        uncounted.add(new PendingRange(counts, heldBack));
       }
     }
     for (int budget = max; !uncounted.isEmpty() && budget >= uncounted.size(); ) {
@@ -79,19 +84,24 @@ final class JobCounts {
             return false;
           }
           counted[0]++;
-          pending.counts().byState.merge(QueueState.stateOf(entry, nowNanos), 1, Integer::sum);
+          State jobState = QueueState.stateOf(entry, nowNanos);
+          pending.counts().byState.merge(jobState, 1, Integer::sum);
+          pending.counts().deadKeys += jobState == State.DEAD && QueueState.hasKey(entry) ? 1 : 0;
           return true;
         });
     return counted[0];
   }
 
   private QueueAnswer.Counts counts() {
+    int heldBack = byState.getOrDefault(State.HELD_BACK, 0);
     return new QueueAnswer.Counts(
         queue,
-        byState.getOrDefault(State.WAITING, 0),
+        byState.getOrDefault(State.WAITING, 0) + heldBack,
         byState.getOrDefault(State.DELAYED, 0),
         byState.getOrDefault(State.TAKEN, 0),
         byState.getOrDefault(State.DEAD, 0),
-        partial);
+        partial,
+        heldBack,
+        deadKeys);
   }
 }

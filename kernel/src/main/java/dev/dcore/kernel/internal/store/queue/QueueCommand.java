@@ -19,14 +19,29 @@ public sealed interface QueueCommand {
     long taken();
   }
 
-  /// Adds a job.
+  /// A command that adds a job.
+  sealed interface Addition extends QueueCommand {}
+
+  /// Adds a job without a key.
   ///
   /// @param id a deduplication id: the job is added only if the id is new, or is that of a dead
   ///   job, which it replaces. An empty string disables deduplication
   /// @param delayNanos the delay before a worker may take the job
   /// @param attemptsMax how many times workers may take the job
   record Put(String queue, String id, byte[] body, long delayNanos, int attemptsMax)
-      implements QueueCommand {}
+      implements Addition {}
+
+  /// Adds a job behind all others with the same key. It is not a [Put] with another field, because
+  /// a replica of 0.7 would skip that field.
+  ///
+  /// @param predecessor the number of the key's first job, which this job replaces if it has the
+  ///   same id; or 0
+  record KeyedPut(Put put, String key, long predecessor) implements Addition {
+    @Override
+    public String queue() {
+      return put.queue();
+    }
+  }
 
   /// Gives due jobs to a worker, in the order in which they became due. It can first acknowledge
   /// the worker's previous job, which saves a log entry; see `QueueAnswer.Taken.combines`.
@@ -71,7 +86,7 @@ public sealed interface QueueCommand {
   /// @param nanos the new timeout, counted from now
   record Extend(String queue, long number, long taken, long nanos) implements ByWorker {}
 
-  /// Requeues a dead job and resets its attempts.
+  /// Makes a dead or delayed job due now. If it has no attempts left, they are reset.
   ///
   /// @param number the job's number, or 0 to requeue as many dead jobs as one command may process
   record Retry(String queue, long number) implements QueueCommand {}
@@ -79,7 +94,14 @@ public sealed interface QueueCommand {
   /// Deletes a job, whatever its state.
   ///
   /// @param number the job's number, or 0 to delete as many dead jobs as one command may process
-  record Delete(String queue, long number) implements QueueCommand {}
+  /// @param mayHaveKey whether the job may have a key. A program of 0.7 continues a job by deleting
+  ///   it and adding one without a key, and is refused because it never sets this flag
+  record Delete(String queue, long number, boolean mayHaveKey) implements QueueCommand {
+    /// Creates a command for a job without a key, or for the dead jobs.
+    public Delete(String queue, long number) {
+      this(queue, number, false);
+    }
+  }
 
   /// Deletes jobs in any state, oldest first. One command deletes only a limited number of jobs, so
   /// the caller repeats it until none is left.

@@ -56,15 +56,13 @@ public final class QueueMachine implements StateMachine, Metered {
   private static final int JOBS_PER_PAGE = 1_000;
   private static final int QUEUES_PER_PAGE = 1_000;
 
+  /// The first byte of a cursor among the held-back jobs. Other cursors begin with 0 or 1.
+  private static final byte HELD_BACK_CURSOR = 2;
+
   /// The version that introduced [QueueCommand.GiveBack] and [QueueCommand.Clear].
   private static final int GIVE_BACK_VERSION = 2;
 
   private static final String COMMAND = "a command to a queue";
-
-  private static final Refusal NOT_UPGRADED =
-      new Refusal(
-          ErrorCode.UNSUPPORTED,
-          "not all agents of the store support this command yet; upgrade all of them");
 
   @Override
   public int version() {
@@ -82,8 +80,8 @@ public final class QueueMachine implements StateMachine, Metered {
   }
 
   /// Returns how many bytes a stored record counts towards the storage quota. A job is charged for
-  /// its body, its index entry and its deduplication id. The ids of finished jobs are not charged,
-  /// because the store forgets them by itself and users cannot delete them.
+  /// its body, its index entry, its key and its deduplication id. The ids of finished jobs are not
+  /// charged, because the store forgets them by itself and users cannot delete them.
   @Override
   public long meteredBytes(Entry record) {
     if (record.key()[0] != QueueState.JOB) {
@@ -93,7 +91,8 @@ public final class QueueMachine implements StateMachine, Metered {
     long indexEntryBytes = record.key().length + (long) StoreLimits.KEY_OVERHEAD_BYTES;
     return job.body().length
         + indexEntryBytes
-        + (job.id().isEmpty() ? 0 : indexEntryBytes + 2L * Bytes.utf8(job.id()).length);
+        + (job.id().isEmpty() ? 0 : indexEntryBytes + 2L * Bytes.utf8(job.id()).length)
+        + (job.hasKey() ? indexEntryBytes + 2L * Bytes.utf8(job.key()).length : 0);
   }
 
   /// A job is released even if its failure cannot be recorded.
@@ -119,7 +118,9 @@ public final class QueueMachine implements StateMachine, Metered {
     QueueState queues = new QueueState(state);
     return QueueMessages.ANSWERS.encode(
         switch (decoded) {
-          case QueueCommand.Put put -> queues.put(put);
+          case QueueCommand.Put put -> queues.put(put, "", 0);
+          case QueueCommand.KeyedPut keyed ->
+              queues.put(keyed.put(), keyed.key(), keyed.predecessor());
           case QueueCommand.Take take -> queues.take(take);
           case QueueCommand.Ack ack -> queues.ack(ack);
           case QueueCommand.Release release -> queues.release(release);
@@ -177,20 +178,37 @@ public final class QueueMachine implements StateMachine, Metered {
       throws UnknownQuery {
     String queue = validQueueName(question.queue());
     byte[] prefix = NamedRules.keys(QueueState.ORDER, queue);
-    KeyRange range =
-        question.dead() ? QueueState.due(queue, true, nowNanos) : KeyRange.ofPrefix(prefix);
-    if (question.after().length > 0) {
-      range = range.after(Bytes.joined(prefix, question.after()));
-    }
+    byte[] after = question.after();
+    boolean afterHeldBack = after.length > 0 && after[0] == HELD_BACK_CURSOR;
     int limit = Math.clamp(question.limit(), 1, JOBS_PER_PAGE);
-    List<Entry> found = state.list(range, limit + 1, Order.ASCENDING);
+    List<Entry> found = new ArrayList<>();
+    if (!afterHeldBack) {
+      KeyRange range =
+          question.dead() ? QueueState.due(queue, true, nowNanos) : KeyRange.ofPrefix(prefix);
+      range = after.length > 0 ? range.after(Bytes.joined(prefix, after)) : range;
+      found.addAll(state.list(range, limit + 1, Order.ASCENDING));
+    }
+    if (!question.dead() && found.size() <= limit) {
+      byte[] heldBack = JobKeys.heldBack(queue);
+      KeyRange range = KeyRange.ofPrefix(heldBack);
+      range = afterHeldBack ? range.after(Bytes.joined(heldBack, Bytes.unprefixed(after))) : range;
+      found.addAll(state.list(range, limit + 1 - found.size(), Order.ASCENDING));
+    }
     List<QueuedJob> jobs =
         QueueState.jobs(state, queue, found.subList(0, Math.min(limit, found.size())));
     byte[] last =
         jobs.size() == found.size()
             ? new byte[0]
-            : QueueState.Place.bytes(found.get(jobs.size() - 1).key());
+            : cursor(found.get(jobs.size() - 1).key(), prefix.length);
     return new QueueAnswer.Jobs(nowNanos, jobs, last);
+  }
+
+  /// Returns the cursor for an index entry: its key without the queue's prefix.
+  private static byte[] cursor(byte[] indexed, int prefixBytes) {
+    byte[] place = Arrays.copyOfRange(indexed, prefixBytes, indexed.length);
+    return indexed[0] == QueueState.ORDER
+        ? place
+        : Bytes.joined(new byte[] {HELD_BACK_CURSOR}, place);
   }
 
   private static QueueAnswer queues(
@@ -227,7 +245,9 @@ public final class QueueMachine implements StateMachine, Metered {
   @Override
   public Refusal codedRefusal(byte[] command, StateReader state) {
     if (Arrays.equals(command, OlderIds.SWEEP)) {
-      return StoreVersion.of(state) >= StoreVersion.OLDER_JOB_IDS ? Refusal.NONE : NOT_UPGRADED;
+      return StoreVersion.of(state) >= StoreVersion.OLDER_JOB_IDS
+          ? Refusal.NONE
+          : notUpgraded("this command");
     }
     try {
       return refusalOf(QueueMessages.COMMANDS.decode(command), state);
@@ -242,7 +262,10 @@ public final class QueueMachine implements StateMachine, Metered {
       return nameRefusal;
     }
     return switch (decoded) {
-      case QueueCommand.Put put -> refusal(put, state);
+      case QueueCommand.Put put -> refusal(put, "", 0, state);
+      case QueueCommand.KeyedPut keyed -> refusal(keyed, state);
+      case QueueCommand.Retry retry -> refusal(retry, state);
+      case QueueCommand.Delete delete -> refusal(delete, state);
       case QueueCommand.Take take ->
           take.max() < 1 || take.max() > TAKEN_MAX
               ? invalid("a worker can take 1 to " + TAKEN_MAX + " jobs at once")
@@ -253,12 +276,49 @@ public final class QueueMachine implements StateMachine, Metered {
       case QueueCommand.Extend extend ->
           invalid(NamedRules.time("the visibility timeout", 1, extend.nanos()));
       case QueueCommand.GiveBack back -> invalid(NamedRules.time("a delay", 0, back.delayNanos()));
-      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _, QueueCommand.Clear _ ->
-          Refusal.NONE;
+      case QueueCommand.Ack _, QueueCommand.Clear _ -> Refusal.NONE;
     };
   }
 
-  private static Refusal refusal(QueueCommand.Put put, StateReader state) {
+  private static Refusal refusal(QueueCommand.KeyedPut keyed, StateReader state) {
+    if (StoreVersion.of(state) < StoreVersion.JOB_KEYS) {
+      return notUpgraded("jobs with a key");
+    }
+    Refusal key = invalid(NamedRules.name("a job's key", keyed.key()));
+    return key.isEmpty() ? refusal(keyed.put(), keyed.key(), keyed.predecessor(), state) : key;
+  }
+
+  private static Refusal refusal(QueueCommand.Retry retry, StateReader state) {
+    if (StoreVersion.of(state) >= StoreVersion.DELAYED_JOB_RETRIED) {
+      return Refusal.NONE;
+    }
+    // The time of the last entry lags, so a job without attempts may be dead by now.
+    QueuedJob job = QueueState.find(state, retry.queue(), retry.number());
+    return job != null
+            && job.state(state.nowNanos()) == QueuedJob.State.DELAYED
+            && !job.hasNoAttemptsLeft()
+        ? notUpgraded("retrying a delayed job")
+        : Refusal.NONE;
+  }
+
+  private static Refusal refusal(QueueCommand.Delete delete, StateReader state) {
+    QueuedJob job =
+        delete.mayHaveKey() ? null : QueueState.find(state, delete.queue(), delete.number());
+    return job != null && job.hasKey()
+        ? new Refusal(
+            ErrorCode.UNSUPPORTED,
+            "the job has a key, so a program or agent of 0.7 cannot continue or delete it; upgrade it")
+        : Refusal.NONE;
+  }
+
+  private static Refusal notUpgraded(String feature) {
+    return new Refusal(
+        ErrorCode.UNSUPPORTED,
+        "not all agents of the store support " + feature + " yet; upgrade all of them");
+  }
+
+  private static Refusal refusal(
+      QueueCommand.Put put, String key, long predecessor, StateReader state) {
     if (put.body().length > BODY_BYTES_MAX) {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,
@@ -273,13 +333,13 @@ public final class QueueMachine implements StateMachine, Metered {
       refusal = invalid(NamedRules.time("a delay", 0, put.delayNanos()));
     }
     // The space check returns an empty message, which means no refusal, if the job fits.
-    return refusal.isEmpty() && QueueState.needsRoom(state, put)
+    return refusal.isEmpty() && QueueState.needsRoom(state, put, key, predecessor)
         ? new Refusal(
             ErrorCode.STORE_FULL,
             NamedRules.room(
                 "jobs",
                 put.body().length,
-                2,
+                key.isEmpty() ? 2 : 3,
                 state,
                 "finish or delete jobs, or free other space, such as a topic's backlog"))
         : refusal;

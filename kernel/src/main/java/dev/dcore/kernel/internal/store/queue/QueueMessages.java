@@ -26,6 +26,8 @@ public final class QueueMessages {
           .number(6, QueuedJob::putNanos)
           .number(7, QueuedJob::dueNanos)
           .number(8, QueuedJob::taken)
+          .text(9, QueuedJob::key)
+          .flag(10, QueuedJob::heldBack)
           .build(
               in ->
                   new QueuedJob(
@@ -36,7 +38,9 @@ public final class QueueMessages {
                       in.integer(5),
                       in.number(6),
                       in.number(7),
-                      in.number(8)));
+                      in.number(8),
+                      in.text(9),
+                      in.flag(10)));
 
   private static final RecordCodec<QueueCommand.Put> PUT =
       RecordCodec.<QueueCommand.Put>of("put")
@@ -49,6 +53,13 @@ public final class QueueMessages {
               in ->
                   new QueueCommand.Put(
                       in.text(1), in.text(2), in.bytes(3), in.number(4), in.integer(5)));
+
+  private static final RecordCodec<QueueCommand.KeyedPut> KEYED_PUT =
+      RecordCodec.<QueueCommand.KeyedPut>of("keyed put")
+          .record(1, PUT, QueueCommand.KeyedPut::put)
+          .text(2, QueueCommand.KeyedPut::key)
+          .number(3, QueueCommand.KeyedPut::predecessor)
+          .build(in -> new QueueCommand.KeyedPut(in.record(1, PUT), in.text(2), in.number(3)));
 
   private static final RecordCodec<QueueCommand.Take> TAKE =
       RecordCodec.<QueueCommand.Take>of("take")
@@ -87,6 +98,7 @@ public final class QueueMessages {
           .plain(GIVE_BACK_CODE, "give back", QueueCommand.GiveBack.class)
           .plain(CLEAR_CODE, "clear", QueueCommand.Clear.class)
           .plain(10, "fail", QueueCommand.Fail.class)
+          .add(11, QueueCommand.KeyedPut.class, KEYED_PUT)
           // Type code 127 is reserved for OlderIds.SWEEP.
           .typed();
 

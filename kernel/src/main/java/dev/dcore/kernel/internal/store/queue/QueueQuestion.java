@@ -4,7 +4,8 @@ import java.util.List;
 
 /// The read-only queries of the [QueueMachine].
 public sealed interface QueueQuestion {
-  /// Lists a queue's jobs by due time. Jobs with no attempts left come last.
+  /// Lists a queue's jobs by due time. Then come the jobs with no attempts left, and last those
+  /// that are held back, by key.
   ///
   /// @param dead whether to list only dead jobs, which have failed all their attempts
   /// @param after the cursor returned with the previous page (`QueueAnswer.Jobs.last`); empty for

@@ -16,7 +16,6 @@ import dev.dcore.kernel.store.StateWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// ```text
 /// key                           value
 /// j queue 00 number:8           a job                                       (QueuedJob)
-/// p queue 00 number:8           a large job's changing fields, as a QueuedJob without id and body.
-///                               They override those under j. Written from command version 6 on
-/// o queue 00 last:1 due:8 number:8     01 while the job is taken. These keys are the order index:
-///                                      workers get jobs in this order. `last` is 01 if no
-///                                      attempts are left
+/// p queue 00 number:8           a large job's changing fields, as a QueuedJob without id, key and
+///                               body. They override those under j. Written from version 6 on
+/// o queue 00 last:1 due:8 number:8     flags:1, 01 if the job is taken and 02 if it has a key. These
+///                                      keys are the order index: workers get jobs in this order.
+///                                      `last` is 01 if no attempts are left
 /// e queue 00 number:8           the last failure that a worker reported, in UTF-8
 /// i queue 00 id                 number:8 of the job with this id
 /// f slot:4                      the i key of a finished job
@@ -44,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// l                             number:8 of the last job whose number is not its log position
 /// ```
 ///
-/// The ids of finished jobs are kept in a ring of [#FINISHED_IDS] slots, and then in [OlderIds].
+/// The ids of finished jobs are kept in a ring of [#FINISHED_IDS] slots, and then in [OlderIds]. A
+/// job that waits for an earlier one with its key is in the index of [JobKeys] instead.
 ///
 /// The limits below affect the results of commands, so they must be the same on all replicas.
 public final class QueueState {
@@ -75,13 +75,15 @@ public final class QueueState {
   /// The size of an encoded [Place].
   private static final int PLACE_BYTES = 1 + 2 * Long.BYTES;
 
-  private static final byte[] FREE = {0};
-  private static final byte[] TAKEN = {1};
+  private static final int TAKEN = 1;
+  private static final int KEYED = 2;
 
   private final StateWriter state;
+  private final JobKeys keys;
 
   QueueState(StateWriter state) {
     this.state = state;
+    this.keys = new JobKeys(state);
   }
 
   // ---------------------------------------------------------------------------------------- layout
@@ -103,9 +105,9 @@ public final class QueueState {
   }
 
   private static byte[] order(String queue, boolean noAttemptsLeft, long dueNanos, long number) {
-    byte[] keys = NamedRules.keys(ORDER, queue);
-    return ByteBuffer.allocate(keys.length + PLACE_BYTES)
-        .put(keys)
+    byte[] prefix = NamedRules.keys(ORDER, queue);
+    return ByteBuffer.allocate(prefix.length + PLACE_BYTES)
+        .put(prefix)
         .put((byte) (noAttemptsLeft ? 1 : 0))
         .putLong(dueNanos)
         .putLong(number)
@@ -136,31 +138,44 @@ public final class QueueState {
     static String queue(byte[] order) {
       return new String(order, 1, order.length - PLACE_BYTES - 2, StandardCharsets.UTF_8);
     }
-
-    static byte[] bytes(byte[] order) {
-      return Arrays.copyOfRange(order, order.length - PLACE_BYTES, order.length);
-    }
   }
 
   // ----------------------------------------------------------------------------------------- reads
 
   /// Whether the put makes the store grow. A duplicate does not, and neither does a job that is no
-  /// larger than the dead one that it replaces.
-  static boolean needsRoom(StateReader state, QueueCommand.Put put) {
+  /// larger than the one that it replaces.
+  ///
+  /// @param key the job's key, or empty
+  /// @param predecessor see [QueueCommand.KeyedPut]
+  static boolean needsRoom(StateReader state, QueueCommand.Put put, String key, long predecessor) {
     OptionalLong original = original(state, put);
-    QueuedJob dead = replacedBy(state, put, original);
-    return dead == null ? original.isEmpty() : put.body().length > dead.body().length;
+    QueuedJob replaced = replacedBy(state, put, key, predecessor, original);
+    return replaced == null
+        ? original.isEmpty()
+        : put.body().length > replaced.body().length || key.length() > replaced.key().length();
   }
 
-  /// Returns the job that has the put's id, if it is dead. A put that the client's library repeats
-  /// replaces nothing, because its session answers it.
+  /// Returns the put's predecessor, or else the job that has the put's id, if it is dead. A put
+  /// that the client's library repeats replaces nothing, because its session answers it.
   private static @Nullable QueuedJob replacedBy(
-      StateReader state, QueueCommand.Put put, OptionalLong original) {
+      StateReader state,
+      QueueCommand.Put put,
+      String key,
+      long predecessor,
+      OptionalLong original) {
+    QueuedJob first = predecessor == 0 ? null : find(state, put.queue(), predecessor);
+    if (first != null && isFirstOf(key, first) && first.id().equals(put.id())) {
+      return first;
+    }
     QueuedJob job =
         original.isPresent() && StoreVersion.of(state) >= StoreVersion.DEAD_JOB_REPLACED
             ? find(state, put.queue(), original.getAsLong())
             : null;
     return job != null && job.state(state.nowNanos()) == QueuedJob.State.DEAD ? job : null;
+  }
+
+  private static boolean isFirstOf(String key, QueuedJob job) {
+    return job.hasKey() && !job.heldBack() && job.key().equals(key);
   }
 
   /// Returns the number of the job, finished or not, that already has the put's id.
@@ -178,13 +193,19 @@ public final class QueueState {
     return found == null ? null : current(state, queue, found);
   }
 
+  private static QueuedJob stored(StateReader state, String queue, long number) {
+    return Invariant.present(find(state, queue, number), "an indexed job is missing");
+  }
+
   /// Decodes a stored job and, for a large job, applies its separately stored progress.
   private static QueuedJob current(StateReader state, String queue, byte[] record) {
     QueuedJob job = QueueMessages.JOB.decodeOwn(record, "a job");
     byte[] progress = isLarge(job) ? state.get(progress(queue, job.number())) : null;
     return progress == null
         ? job
-        : QueueMessages.JOB.decodeOwn(progress, "a job").withContent(job.id(), job.body());
+        : QueueMessages.JOB
+            .decodeOwn(progress, "a job")
+            .withContent(job.id(), job.key(), job.body());
   }
 
   /// Returns why a job's last attempt failed. No command records an expired visibility timeout, so
@@ -230,22 +251,29 @@ public final class QueueState {
     }
   }
 
-  /// Returns the state of the job that an entry of the order index refers to.
+  /// Returns the state of the job that an entry of either index refers to.
   static QueuedJob.State stateOf(Entry order, long nowNanos) {
+    if (order.key()[0] != ORDER) {
+      return QueuedJob.State.HELD_BACK;
+    }
     Place place = Place.of(order.key());
     if (place.dueNanos() <= nowNanos) {
       return place.noAttemptsLeft() ? QueuedJob.State.DEAD : QueuedJob.State.WAITING;
     }
-    return order.value()[0] == 0 ? QueuedJob.State.DELAYED : QueuedJob.State.TAKEN;
+    return (order.value()[0] & TAKEN) == 0 ? QueuedJob.State.DELAYED : QueuedJob.State.TAKEN;
   }
 
-  /// Loads the jobs for these entries of the order index, as many as fit in one answer.
+  /// Whether an entry of the order index refers to a job with a key.
+  static boolean hasKey(Entry order) {
+    return (order.value()[0] & KEYED) != 0;
+  }
+
+  /// Loads the jobs for these entries of either index, as many as fit in one answer.
   static List<QueuedJob> jobs(StateReader state, String queue, List<Entry> order) {
     List<QueuedJob> jobs = new ArrayList<>();
     long bytes = 0;
     for (Entry each : order) {
-      long number = Place.of(each.key()).number();
-      QueuedJob job = Invariant.present(find(state, queue, number), "an indexed job is missing");
+      QueuedJob job = stored(state, queue, JobKeys.number(each));
       bytes += job.body().length;
       if (!jobs.isEmpty() && bytes > ANSWER_BYTES_MAX) {
         return jobs;
@@ -266,15 +294,21 @@ public final class QueueState {
     return lastNumber == null ? minimum : Math.max(minimum, Bytes.getLong(lastNumber, 0) + 1);
   }
 
-  QueueAnswer put(QueueCommand.Put put) {
+  /// @param key the job's key, or empty
+  /// @param predecessor see [QueueCommand.KeyedPut]
+  QueueAnswer put(QueueCommand.Put put, String key, long predecessor) {
     OptionalLong original = original(state, put);
-    QueuedJob dead = replacedBy(state, put, original);
-    if (original.isPresent() && dead == null) {
+    QueuedJob replaced = replacedBy(state, put, key, predecessor, original);
+    if (original.isPresent() && replaced == null) {
       return new QueueAnswer.Added(original.getAsLong(), false);
     }
     long number = nextNumber();
-    if (dead != null) {
-      remove(put.queue(), dead);
+    // A job takes the place of the one that it replaces, so that no later job overtakes it.
+    boolean inheritsPlace = replaced != null && isFirstOf(key, replaced);
+    if (inheritsPlace) {
+      erase(put.queue(), replaced);
+    } else if (replaced != null) {
+      remove(put.queue(), replaced);
     }
     if (!put.id().isEmpty()) {
       var _ = state.overwrite(id(put.queue(), put.id()), Bytes.ofLong(number));
@@ -283,18 +317,19 @@ public final class QueueState {
       var _ = state.overwrite(LAST_NUMBER, Bytes.ofLong(number));
     }
     long now = state.nowNanos();
-    write(
-        put.queue(),
-        new QueuedJob(
-            number,
-            put.id(),
-            put.body(),
-            0,
-            Math.max(1, put.attemptsMax()),
-            now,
-            after(now, put.delayNanos()),
-            0));
+    long due = after(now, put.delayNanos());
+    int attemptsMax = Math.max(1, put.attemptsMax());
+    boolean heldBack = !key.isEmpty() && !inheritsPlace && !keys.add(put.queue(), key, number);
+    var job =
+        new QueuedJob(number, put.id(), put.body(), 0, attemptsMax, now, due, 0, key, heldBack);
+    write(put.queue(), job.hasKey() && !heldBack ? asFirst(put.queue(), job) : job);
     return new QueueAnswer.Added(number, true);
+  }
+
+  /// Returns the job as the first of its key. It goes behind the jobs that are already due, however
+  /// long it was held back, so that a key with a backlog takes turns with the others.
+  private QueuedJob asFirst(String queue, QueuedJob job) {
+    return job.withDueTime(Math.max(job.dueNanos(), keys.freeFromNanos(queue, job.key())));
   }
 
   QueueAnswer take(QueueCommand.Take take) {
@@ -309,9 +344,11 @@ public final class QueueState {
     List<QueuedJob> takenJobs = new ArrayList<>();
     List<Entry> due = state.list(due(queue, false, now), max, Order.ASCENDING);
     List<QueuedJob> jobs = jobs(state, queue, due);
-    // A worker of the earlier era may still run a job that it took after the backup.
+    // A worker of the earlier era may still run a job that it took after the backup. Even a new job
+    // may share that job's key.
     long fromNanos = GrantDelay.jobsFromNanos(state, take.nanos());
-    if (now < fromNanos && jobs.stream().anyMatch(job -> job.number() < state.era())) {
+    if (now < fromNanos
+        && jobs.stream().anyMatch(job -> job.number() < state.era() || job.hasKey())) {
       return new QueueAnswer.Taken(now, List.of(), fromNanos, combines);
     }
     for (QueuedJob job : jobs) {
@@ -369,13 +406,25 @@ public final class QueueState {
   }
 
   QueueAnswer retry(QueueCommand.Retry retry) {
-    List<QueuedJob> dead = selectJobs(retry.queue(), retry.number());
-    dead.removeIf(job -> job.state(state.nowNanos()) != QueuedJob.State.DEAD);
-    for (QueuedJob job : dead) {
-      replace(retry.queue(), job, job.retried(state.nowNanos()));
-      boolean _ = state.erase(failure(retry.queue(), job.number()));
+    long now = state.nowNanos();
+    boolean endsDelay = StoreVersion.of(state) >= StoreVersion.DELAYED_JOB_RETRIED;
+    List<QueuedJob> jobs = selectJobs(retry.queue(), retry.number());
+    jobs.removeIf(
+        job ->
+            job.state(now) != QueuedJob.State.DEAD
+                && !(endsDelay && job.state(now) == QueuedJob.State.DELAYED));
+    for (QueuedJob job : jobs) {
+      if (job.hasNoAttemptsLeft()) {
+        replace(retry.queue(), job, job.retried(now));
+        boolean _ = state.erase(failure(retry.queue(), job.number()));
+      } else {
+        replace(retry.queue(), job, job.withDueTime(now));
+      }
+      if (job.hasKey()) {
+        keys.endWait(retry.queue(), job.key());
+      }
     }
-    return new QueueAnswer.Changed(dead.size());
+    return new QueueAnswer.Changed(jobs.size());
   }
 
   QueueAnswer delete(QueueCommand.Delete delete) {
@@ -402,8 +451,10 @@ public final class QueueState {
 
   /// Deletes jobs together with their deduplication ids, which can then be reused at once.
   private QueueAnswer delete(String queue, List<QueuedJob> jobs) {
+    keys.waitForWorkers(queue, jobs);
     for (QueuedJob job : jobs) {
-      remove(queue, job);
+      // An earlier deletion may have made a held-back job the first of its key.
+      remove(queue, job.heldBack() ? stored(state, queue, job.number()) : job);
       if (!job.id().isEmpty()) {
         Invariant.check(state.erase(id(queue, job.id())), "the job's id key is missing");
       }
@@ -439,9 +490,9 @@ public final class QueueState {
   }
 
   private void replace(String queue, QueuedJob from, QueuedJob to) {
-    Invariant.check(state.erase(order(queue, from)), "the job's index entry is missing");
+    eraseOrder(queue, from);
     if (isLarge(to) && StoreVersion.of(state) >= StoreVersion.JOB_PROGRESS) {
-      byte[] progress = QueueMessages.JOB.encode(to.withContent("", new byte[0]));
+      byte[] progress = QueueMessages.JOB.encode(to.withContent("", "", new byte[0]));
       var _ = state.overwrite(progress(queue, to.number()), progress);
       writeOrder(queue, to);
     } else {
@@ -455,12 +506,30 @@ public final class QueueState {
   }
 
   private void writeOrder(String queue, QueuedJob job) {
-    var _ = state.overwrite(order(queue, job), job.taken() == 0 ? FREE : TAKEN);
+    if (!job.heldBack()) {
+      int flags = (job.taken() == 0 ? 0 : TAKEN) | (job.hasKey() ? KEYED : 0);
+      var _ = state.overwrite(order(queue, job), new byte[] {(byte) flags});
+    }
   }
 
+  private void eraseOrder(String queue, QueuedJob job) {
+    Invariant.check(
+        job.heldBack() || state.erase(order(queue, job)), "the job's index entry is missing");
+  }
+
+  /// Removes a job, and lets the next job with its key run.
   private void remove(String queue, QueuedJob job) {
-    boolean existed = state.erase(order(queue, job)) && state.erase(job(queue, job.number()));
-    Invariant.check(existed, "the job or its index entry is missing");
+    erase(queue, job);
+    OptionalLong successor = job.hasKey() ? keys.remove(queue, job) : OptionalLong.empty();
+    if (successor.isPresent()) {
+      QueuedJob next = stored(state, queue, successor.getAsLong());
+      replace(queue, next, asFirst(queue, next));
+    }
+  }
+
+  private void erase(String queue, QueuedJob job) {
+    eraseOrder(queue, job);
+    Invariant.check(state.erase(job(queue, job.number())), "the job is missing");
     boolean _ = state.erase(failure(queue, job.number()));
     if (isLarge(job)) {
       boolean _ = state.erase(progress(queue, job.number()));

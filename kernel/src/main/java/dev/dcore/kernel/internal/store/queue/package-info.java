@@ -2,7 +2,7 @@
 /// and values. Start with [QueueMachine].
 ///
 /// Invariant: this package never gives a job to a second worker before the first worker's
-/// visibility timeout expires.
+/// visibility timeout expires, and never lets a job overtake an earlier one with its key.
 @NullMarked
 package dev.dcore.kernel.internal.store.queue;
 
@@ -22,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
 //
 // The ids of finished jobs pass through a ring before they are hashed, because the ring keeps them
 // for long in a quiet store, where it needs no sweeps.
+//
+// A key's next job enters the order index in the command that removes its predecessor. A dead job
+// is not removed, so a job that dies of a timeout holds back its key without any command.
 //
 // A job's last failure has a key of its own, so a take or an extension does not rewrite it.
 //

@@ -7,6 +7,8 @@ import dev.dcore.kernel.internal.store.KvMachine;
 import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.Operation;
 import dev.dcore.kernel.internal.store.ReplicatedEntry;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.QueueAnswer;
@@ -66,6 +68,12 @@ public final class Jobs {
 
   Companion leader() {
     return machine.leader();
+  }
+
+  /// Returns how many records the state machine has stored.
+  int storedKeys() {
+    KeyRange own = KeyRange.ofPrefix(Bytes.utf8("m" + QueueMachine.NAME + "/"));
+    return machine.state().reader().list(own, Integer.MAX_VALUE, Order.ASCENDING).size();
   }
 
   long heldBytes() {

@@ -72,6 +72,7 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
     return new TakenJob(
         Receipt.parse(queue, job.receipt()).orElseThrow(),
         Objects.requireNonNullElse(job.id(), ""),
+        Objects.requireNonNullElse(job.key(), ""),
         job.attempt(),
         job.attempts(),
         job.body());

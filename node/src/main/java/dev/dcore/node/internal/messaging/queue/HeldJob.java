@@ -41,6 +41,11 @@ public final class HeldJob<T> extends Job<T> {
   }
 
   @Override
+  public String key() {
+    return job.key();
+  }
+
+  @Override
   public int attempt() {
     return job.attempt();
   }
@@ -88,15 +93,16 @@ public final class HeldJob<T> extends Job<T> {
 
   /// Replaces this job with a successor that has the same ID. The transaction first releases the
   /// job, which fails unless this worker holds it. It then deletes the job instead of acknowledging
-  /// it, because only a deletion frees the ID for reuse.
+  /// it, because only a deletion frees the ID for reuse. A job with a key is replaced by the put
+  /// itself, because a deletion would let the key's next job overtake the successor.
   @Override
   public void continueIn(TextTransaction transaction, T successor, Duration delay)
       throws GroupFailed {
-    var put =
-        queue.putCommand(
-            queue.encodeSuccessor(job.body(), successor), new JobOptions(id(), delay, attempts()));
+    JobOptions options = new JobOptions(id(), delay, attempts(), key());
+    var put = queue.putCommand(queue.encodeSuccessor(job.body(), successor), options, number());
+    var delete = new QueueCommand.Delete(queue.name, number());
     endIn(transaction, immediateReleaseCommand());
-    for (QueueCommand step : List.of(new QueueCommand.Delete(queue.name, number()), put)) {
+    for (QueueCommand step : key().isEmpty() ? List.of(delete, put) : List.of(put)) {
       OptimisticTransaction.stepsOf(transaction)
           .add(QueueMachine.NAME, QueueMessages.COMMANDS.encode(step));
     }
@@ -133,7 +139,12 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public CompletableFuture<Boolean> giveBack() {
-    return queue.giveBack(receipt(), Duration.ZERO);
+    return giveBack(Duration.ZERO);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> giveBack(Duration delay) {
+    return queue.giveBack(receipt(), delay);
   }
 
   @Override

@@ -70,7 +70,7 @@ public final class QueueApi {
           .needs(Need.read(Kind.QUEUES, ListJobs::queue));
 
   public static final Endpoint<Retry, Retried> RETRY =
-      Endpoint.post("/v1/queue/retry", "Requeues dead jobs and resets their attempts.")
+      Endpoint.post("/v1/queue/retry", "Requeues dead jobs, or ends the delay of one job.")
           .takes(Retry.class)
           .returns(Retried.class)
           .needs(Need.write(Kind.QUEUES, Retry::queue));
@@ -88,6 +88,7 @@ public final class QueueApi {
       @Param(
               "Deduplication ID: the job is skipped if the queue already knows this ID, but replaces a dead job.")
           @Nullable String id,
+      @Param("Jobs with the same key run one at a time, in order.") @Nullable String key,
       @Param(value = "The delay before a worker can take the job.", orElse = "0") Duration delay,
       @Param(value = "The maximum number of attempts.", min = 1, orElse = "5") int attempts,
       @Param(body = QueueMachine.BODY_BYTES_MAX) byte[] body) {}
@@ -116,6 +117,7 @@ public final class QueueApi {
       long job,
       @Field("Identifies this attempt in `ack`, `release` and `extend`.") String receipt,
       @Nullable String id,
+      @Field(since = "0.8") @Nullable String key,
       int attempt,
       int attempts,
       byte[] body) {}
@@ -155,8 +157,32 @@ public final class QueueApi {
   public record QueuePage(
       @Field(flat = true) Origin origin,
       @Field("The job counts of each queue. If `partial` is set, they are lower bounds.")
-          List<QueueAnswer.Counts> queues,
+          List<Counts> queues,
       boolean more) {}
+
+  /// [QueueAnswer.Counts], of which an older agent sends only a part.
+  public record Counts(
+      String queue,
+      int waiting,
+      int delayed,
+      int taken,
+      int dead,
+      boolean partial,
+      @Field(value = "The waiting jobs that are behind an earlier job of their key.", since = "0.8")
+          int heldBack,
+      @Field(value = "The keys that a dead job holds back.", since = "0.8") int deadKeys) {
+    static Counts of(QueueAnswer.Counts of) {
+      return new Counts(
+          of.queue(),
+          of.waiting(),
+          of.delayed(),
+          of.taken(),
+          of.dead(),
+          of.partial(),
+          of.heldBack(),
+          of.deadKeys());
+    }
+  }
 
   public record ListJobs(
       String queue,
@@ -177,6 +203,7 @@ public final class QueueApi {
       long job,
       QueuedJob.State state,
       @Nullable String id,
+      @Field(since = "0.8") @Nullable String key,
       int attempt,
       int attempts,
       long ageMillis,

@@ -33,7 +33,7 @@ public final class QueueFeature implements Feature, Served {
     this.queues = new Queues(store.port(), waiter);
     // Other members cannot see jobs in this node's standalone store. Reject new jobs if the node is
     // expected to share a store but does not.
-    queues.machine.refuseUnlessShared(store, QueueCommand.Put.class);
+    queues.machine.refuseUnlessShared(store, QueueCommand.Addition.class);
     // Put jobs back if the command that claimed them commits after its caller has timed out.
     store.undoable().undoIfLate(QueueMachine.NAME, new LateTakes(queues, context.scheduler()));
     reports.contributeToStore(this::report);

@@ -66,7 +66,8 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
 
   private Added put(Put put) throws RequestRefused {
     String id = Objects.requireNonNullElse(put.id(), "");
-    JobOptions options = new JobOptions(id, put.delay(), put.attempts());
+    String key = Objects.requireNonNullElse(put.key(), "");
+    JobOptions options = new JobOptions(id, put.delay(), put.attempts(), key);
     QueueAnswer.Added added = await(queue(put.queue()).add(put.body(), options));
     return new Added(store.origin(), put.queue(), added.number(), added.added());
   }
@@ -106,6 +107,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
         job.number(),
         job.receipt(),
         Json.orNull(job.id()),
+        Json.orNull(job.key()),
         job.attempt(),
         job.attempts(),
         job.bytes());
@@ -174,7 +176,8 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
   private QueuePage listQueues(ListQueues list) throws RequestRefused {
     String after = Objects.requireNonNullElse(list.after(), "");
     var page = AllowedPage.read(Kind.QUEUES, QueueAnswer.Counts::queue, after, this::queuesAfter);
-    return new QueuePage(store.origin(), page.items(), page.next() != null);
+    List<QueueApi.Counts> counts = page.items().stream().map(QueueApi.Counts::of).toList();
+    return new QueuePage(store.origin(), counts, page.next() != null);
   }
 
   private AllowedPage<QueueAnswer.Counts, String> queuesAfter(String name) throws RequestRefused {
@@ -207,6 +210,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
         job.number(),
         job.state(nowNanos),
         Json.orNull(job.id()),
+        Json.orNull(job.key()),
         job.attempts(),
         job.attemptsMax(),
         (nowNanos - job.putNanos()) / 1_000_000,

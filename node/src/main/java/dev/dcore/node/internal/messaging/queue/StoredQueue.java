@@ -66,7 +66,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
   @Override
   public void putIn(TextTransaction transaction, T job, JobOptions options) throws GroupFailed {
     warnIfSameIdAsCurrentJob(options);
-    byte[] command = QueueMessages.COMMANDS.encode(putCommand(encode(job), options));
+    byte[] command = QueueMessages.COMMANDS.encode(putCommand(encode(job), options, 0));
     OptimisticTransaction.stepsOf(transaction).add(QueueMachine.NAME, command);
   }
 
@@ -74,7 +74,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
   public CompletableFuture<QueueAnswer.Added> add(T job, JobOptions options) {
     warnIfSameIdAsCurrentJob(options);
     try {
-      QueueCommand put = putCommand(encode(job), options);
+      QueueCommand put = putCommand(encode(job), options, 0);
       return CallFuture.handedOut(
           write(port -> queues.machine.through(port).submit(put, QueueAnswer.Added.class)));
     } catch (GroupFailed e) {
@@ -82,9 +82,13 @@ public final class StoredQueue<T> extends JobQueue<T> {
     }
   }
 
-  QueueCommand putCommand(byte[] body, JobOptions options) {
+  /// @param predecessor the number of the job that this one continues, or 0
+  QueueCommand putCommand(byte[] body, JobOptions options, long predecessor) {
     long delay = TimeUnit.NANOSECONDS.convert(options.delay());
-    return new QueueCommand.Put(name, options.id(), body, delay, options.attempts());
+    var put = new QueueCommand.Put(name, options.id(), body, delay, options.attempts());
+    return options.key().isEmpty()
+        ? put
+        : new QueueCommand.KeyedPut(put, options.key(), predecessor);
   }
 
   /// Warns once if a handler enqueues a job with the same ID as the job that it is handling. The
@@ -227,7 +231,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> delete(long job) {
-    return changeOne(new QueueCommand.Delete(name, job));
+    return changeOne(new QueueCommand.Delete(name, job, true));
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.dcore.node.internal.endpoints.None;
 import dev.dcore.node.internal.members.MembersApi;
 import dev.dcore.node.internal.members.MembersApi.AgentStatus;
 import dev.dcore.node.internal.members.MembersApi.MemberInfo;
+import dev.dcore.node.internal.messaging.queue.QueueApi;
 import dev.dcore.node.internal.operations.chaos.ChaosApi.ActiveFault;
 import dev.dcore.node.internal.store.Votes;
 import java.io.IOException;
@@ -43,6 +44,9 @@ public final class ClusterChecks {
   /// An agent paces its requests to all members, so a large cluster with many silent members takes
   /// this long.
   private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(70);
+
+  /// Each page has up to 1,000 queues, and costs the leader tens of milliseconds.
+  private static final int QUEUE_PAGES_MAX = 10;
 
   private final List<Finding> findings;
   private final boolean expectsSharedStore;
@@ -80,7 +84,8 @@ public final class ClusterChecks {
     return phase.equals("up") || phase.equals("draining");
   }
 
-  /// Checks what one agent can tell about all members: their options, versions and resources.
+  /// Checks what one agent can tell about all members: their options, versions, resources and
+  /// queues.
   ///
   /// @return false, with no finding added, if the agent does not answer
   public boolean survey(Witness agent) {
@@ -106,7 +111,35 @@ public final class ClusterChecks {
     }
     AlertChecks.versions(versions).ifPresent(remarks::add);
     checkResources(agent);
+    checkQueues(agent);
     return true;
+  }
+
+  /// Reports the keys that dead jobs hold back. An alert reports the dead jobs themselves.
+  private void checkQueues(Witness agent) {
+    List<QueueApi.Counts> blocked = new ArrayList<>();
+    try {
+      String after = null;
+      for (int pages = 0; pages == 0 || (after != null && pages < QUEUE_PAGES_MAX); pages++) {
+        var page = agent.call(QueueApi.QUEUES, new QueueApi.ListQueues(after), Witness.PROMPT);
+        page.queues().stream().filter(each -> each.deadKeys() > 0).forEach(blocked::add);
+        after = page.more() && !page.queues().isEmpty() ? page.queues().getLast().queue() : null;
+      }
+    } catch (IOException _) {
+      // The cluster has no queues, or no working store, which other checks report.
+    }
+    if (!blocked.isEmpty()) {
+      int keys = blocked.stream().mapToInt(QueueApi.Counts::deadKeys).sum();
+      String first = Json.shown(blocked.getFirst()).queue();
+      String others =
+          blocked.size() == 1 ? "" : " and " + Words.count(blocked.size() - 1, "other queue");
+      remarks.add(
+          Finding.note(
+              "queues",
+              ("dead jobs hold back %s in the queue \"%s\"%s: find them with `dcore queue list"
+                      + " QUEUE --dead`, then run `dcore queue retry` or `dcore queue delete`")
+                  .formatted(Words.count(keys, "key"), first, others)));
+    }
   }
 
   private void checkResources(Witness agent) {

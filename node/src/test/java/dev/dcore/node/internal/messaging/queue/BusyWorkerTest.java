@@ -108,7 +108,7 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   }
 
   private List<TakenJob> nextJob() {
-    return List.of(new TakenJob(new Receipt("queue", ++taken, 9), "", 1, 5, new byte[0]));
+    return List.of(new TakenJob(new Receipt("queue", ++taken, 9), "", "", 1, 5, new byte[0]));
   }
 
   @Override

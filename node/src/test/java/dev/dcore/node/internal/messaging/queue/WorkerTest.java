@@ -113,7 +113,7 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   @Override
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait) {
     millis.addAndGet(takeMillis);
-    return List.of(new TakenJob(new Receipt("queue", 1, 2), "", 1, 5, new byte[0]));
+    return List.of(new TakenJob(new Receipt("queue", 1, 2), "", "", 1, 5, new byte[0]));
   }
 
   @Override
