@@ -103,6 +103,9 @@ final class ProductRun {
     if (!settings.swarm() || simulation.choices("product").choice("listed").chance(0.15)) {
       workloads.put("tickets", new Tickets(runState));
     }
+    if (!settings.swarm() || simulation.choices("product").choice("keyed-jobs").chance(0.25)) {
+      workloads.put("keyed-jobs", new KeyedJobs(runState));
+    }
   }
 
   /// Selects the features or procedures of this run. Normally it selects all of them. In swarm
@@ -139,6 +142,11 @@ final class ProductRun {
     workloads.clear();
     chosen.apply(runState).forEach(each -> workloads.put("workload-" + workloads.size(), each));
     allowedProcedures = List.of();
+  }
+
+  /// Leaves out a workload.
+  void without(String workload) {
+    workloads.remove(workload);
   }
 
   /// Restricts the operator to this procedure.

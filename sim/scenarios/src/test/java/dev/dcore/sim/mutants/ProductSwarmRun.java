@@ -1,6 +1,6 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.sim.product.ProductScenario;
+import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.scenario.RunResult;
 
@@ -12,6 +12,6 @@ public final class ProductSwarmRun extends ScenarioRun {
 
   @Override
   RunResult run(long seed, RunChoices log) {
-    return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), log).run();
+    return FocusedRun.ofRecordedSwarm(seed, log);
   }
 }

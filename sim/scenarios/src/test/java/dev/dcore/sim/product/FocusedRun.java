@@ -14,6 +14,10 @@ public final class FocusedRun {
     return run(seed, log, runState -> List.of(new Jobs(runState), new PulledJobs(runState)));
   }
 
+  public static RunResult ofKeyedJobs(long seed, RunChoices log) {
+    return run(seed, log, runState -> List.of(new KeyedJobs(runState)));
+  }
+
   public static RunResult ofBusyWorkers(long seed, RunChoices log) {
     return run(seed, log, runState -> List.of(new JobBursts(runState)));
   }
@@ -44,10 +48,25 @@ public final class FocusedRun {
     return run(seed, log, runState -> List.of(new Rooms(runState), new Channels(runState)));
   }
 
+  /// Runs a swarm of the workloads with which the mutants' seeds were recorded.
+  public static RunResult ofRecordedSwarm(long seed, RunChoices log) {
+    return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), log)
+        .run(_ -> {}, FocusedRun::keepRecordedWorkloads);
+  }
+
+  private static void keepRecordedWorkloads(ProductRun run) {
+    run.without("keyed-jobs");
+  }
+
   /// Runs a swarm of workloads and faults in which the operator only performs restores.
   public static RunResult ofRestores(long seed, RunChoices log) {
     return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), log)
-        .run(_ -> {}, run -> run.only(Procedures.Procedure.RESTORE));
+        .run(
+            _ -> {},
+            run -> {
+              keepRecordedWorkloads(run);
+              run.only(Procedures.Procedure.RESTORE);
+            });
   }
 
   /// Runs a swarm on a cluster of this size, in which five members have a replica.
