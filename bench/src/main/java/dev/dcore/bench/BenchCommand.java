@@ -105,7 +105,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "
               + "wal: appends, application, recovery, large, checkpoint, crashes. kv: load, "
-              + "client, etcd, queues, failures, state, predictions, rights, monitoring. "
+              + "client, etcd, queues, job-keys, failures, state, predictions, rights, monitoring. "
               + "messaging: requests, messages. "
               + "coordination: load, locks, failover, handovers. "
               + "crdt: updates, join, large, simulated. "

@@ -59,7 +59,8 @@ public final class Kv {
         flight. A worker takes one job and does no work. It then acknowledges the job and requests
         the next in a single round trip. A job counts as complete once its put is confirmed and a
         worker has received it, so up to 16 counted jobs may still be unacknowledged. Our queue is
-        accessed through `DcoreClient` and `JobQueue.work`.
+        accessed through `DcoreClient` and `JobQueue.work`. *With 1,000 keys*, each job has a random
+        key; the plain jobs that it is compared with use the same agents.
       - The queues give different guarantees. Ours syncs every put, take and acknowledgement on a
         majority of three agents before responding, using group commit. beanstalkd is a single,
         unreplicated process. It syncs every put and delete individually, and does not log takes.
@@ -154,6 +155,7 @@ public final class Kv {
                 "queues",
                 () ->
                     kv.compare(QUEUES, each -> kv.publishedComparisons(each).queuesWithTargets())),
+            new Benchmark.Part("job-keys", kv::jobKeys),
             // Measures leader failover and a restart with a large log. The only peer here is etcd.
             new Benchmark.Part(
                 "failures", () -> kv.compareOursWith(etcd, new KvFailures(progress)::rows)),
@@ -176,6 +178,13 @@ public final class Kv {
                 quickRunPeers,
                 each -> kv.load(each, QUICK_OUTSTANDING, QUICK_ROUNDS, QUICK_TURN, 1)),
         SKIPPED_IN_QUICK_RUN);
+  }
+
+  private List<Row> jobKeys() throws InterruptedException {
+    return compare(
+        List.of(KvKind.KEYED_QUEUE, KvKind.QUEUE),
+        KvContender.FEW_KEYS,
+        each -> publishedComparisons(each).jobKeysWithTargets());
   }
 
   /// Measures writes and reads through a cluster member, for the published benchmark page. It

@@ -24,6 +24,8 @@ public enum KvKind {
   ETCD_TLS("etcd"),
   /// Our job queue through a remote client.
   QUEUE("ours"),
+  /// Like [#QUEUE], with a key for each job.
+  KEYED_QUEUE("ours with 1,000 keys"),
   BEANSTALKD("beanstalkd"),
   NATS("NATS JetStream"),
   /// Hazelcast's CP subsystem, which is measured only for locks.
@@ -50,10 +52,10 @@ public enum KvKind {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Returns the kind whose servers this kind uses. `CLIENT` and `QUEUE` use the servers of
+  /// Returns the kind whose servers this kind uses. `CLIENT` and the queues use the servers of
   /// `DCORE`, and every other kind has its own.
   KvKind serverKind() {
-    return this == CLIENT || this == QUEUE ? DCORE : this;
+    return this == CLIENT || this == QUEUE || this == KEYED_QUEUE ? DCORE : this;
   }
 
   boolean usesTls() {
@@ -62,7 +64,7 @@ public enum KvKind {
 
   KvServers servers(KvPlace place) throws TestbedFailed {
     return switch (this) {
-      case DCORE, CLIENT, QUEUE -> new DcoreServers(place);
+      case DCORE, CLIENT, QUEUE, KEYED_QUEUE -> new DcoreServers(place);
       case ETCD_API, ETCD_API_TLS -> new EtcdApiServers(place);
       case ETCD, ETCD_TLS -> new EtcdServers(place);
       case ZOOKEEPER -> new ZooKeeperServers(place);
@@ -88,7 +90,8 @@ public enum KvKind {
       case JRAFT -> new JraftClient(servers);
       case AERON -> new AeronClient(servers);
       case CLIENT -> new RemoteClient(Path.of(servers.getFirst()));
-      case QUEUE -> JobLoad.start(new DcoreQueue(Path.of(servers.getFirst())));
+      case QUEUE -> JobLoad.start(new DcoreQueue(Path.of(servers.getFirst()), false));
+      case KEYED_QUEUE -> JobLoad.start(new DcoreQueue(Path.of(servers.getFirst()), true));
       case BEANSTALKD -> JobLoad.start(new BeanstalkQueue(Integer.parseInt(servers.getFirst())));
       case NATS -> JobLoad.start(new NatsQueue(servers));
       case HAZELCAST -> throw new IllegalArgumentException("Hazelcast is measured only for locks");

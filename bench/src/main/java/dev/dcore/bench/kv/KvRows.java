@@ -113,6 +113,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
           ETCD_API_TLS,
           ETCD_TLS,
           QUEUE,
+          KEYED_QUEUE,
           BEANSTALKD,
           NATS,
           HAZELCAST ->

@@ -46,6 +46,10 @@ final class PublishedRaces {
   private static final Load JOBS =
       new Load("jobs, " + JobLoad.WORKERS + " workers", "jobs/s", 50_000, LONG_WARM_UP);
 
+  /// Both of its contenders use the same agents, so each needs a shorter warm-up.
+  private static final Load KEYED_JOBS =
+      new Load("keyed and plain " + JOBS.name(), JOBS.unit(), 50_000, Duration.ofSeconds(50));
+
   /// The length of an extra write warm-up for ZooKeeper, which does not take part in [#WRITES].
   private static final Duration CATCH_UP = Duration.ofSeconds(15);
 
@@ -139,6 +143,13 @@ final class PublishedRaces {
   List<Row> queuesWithTargets() throws InterruptedException {
     var _ = queues();
     setTarget(JOBS, 1);
+    return rows;
+  }
+
+  /// Compares jobs that have keys, which are the first contender's, with plain jobs.
+  List<Row> jobKeysWithTargets() throws InterruptedException {
+    compare(KEYED_JOBS, writes(MANY_IN_FLIGHT), contenders);
+    setTarget(KEYED_JOBS, 0.8);
     return rows;
   }
 
