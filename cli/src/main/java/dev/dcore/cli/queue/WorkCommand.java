@@ -28,8 +28,9 @@ import picocli.CommandLine.Parameters;
     name = "work",
     description = {
       "Runs a command for each job, one job at a time.",
-      "The command gets the job on standard input, the job number in DCORE_JOB, its key in DCORE_JOB_KEY, the attempt "
-          + "number in DCORE_ATTEMPT and a fencing token in DCORE_FENCING_TOKEN. Exit code 0 "
+      "The command gets the job on standard input, the job number in DCORE_JOB, its key in "
+          + "DCORE_JOB_KEY, the attempt number in DCORE_ATTEMPT and a fencing token in "
+          + "DCORE_FENCING_TOKEN. Exit code 0 "
           + "acknowledges the job. Any other code retries it with exponential backoff: one "
           + "second, then two, four and so on.",
       "Runs until Ctrl-C or SIGTERM. Both stop the command, and the interrupted attempt "

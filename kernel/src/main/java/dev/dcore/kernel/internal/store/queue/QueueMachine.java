@@ -307,7 +307,8 @@ public final class QueueMachine implements StateMachine, Metered {
     return job != null && job.hasKey()
         ? new Refusal(
             ErrorCode.UNSUPPORTED,
-            "the job has a key, so a program or agent of 0.7 cannot continue or delete it; upgrade it")
+            "the job has a key, so a program or agent of 0.7 cannot continue or delete it;"
+                + " upgrade it")
         : Refusal.NONE;
   }
 
