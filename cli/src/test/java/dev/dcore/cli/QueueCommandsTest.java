@@ -105,7 +105,7 @@ class QueueCommandsTest {
     succeeds("work", "keyed", "--idle", "1s", "--", "sh", "-c", command, done.toString());
     assertEquals(List.of("ann one", "ann two"), Files.readAllLines(done));
     assertFalse(doctor().contains("hold back"));
-    run("put", "keyed", "x", "--key", "a\tb").is(2, "a job's key must");
+    run("put", "keyed", "x", "--key", "a\tb").is(1, "a job's key must");
   }
 
   private static String doctor() {
