@@ -181,8 +181,9 @@ public final class Kv {
   }
 
   private List<Row> jobKeys() throws InterruptedException {
-    return compare(
-        List.of(KvKind.KEYED_QUEUE, KvKind.QUEUE),
+    Entry keyed = entries(List.of(KvKind.KEYED_QUEUE)).getFirst();
+    return run(
+        List.of(keyed, new Entry("ours without keys", KvKind.QUEUE, keyed.dcore)),
         KvContender.FEW_KEYS,
         each -> publishedComparisons(each).jobKeysWithTargets());
   }
