@@ -96,7 +96,8 @@ public abstract class Job<T> {
   public abstract CompletableFuture<Boolean> giveBack();
 
   /// Postpones the job without counting the attempt, for example because a rate limit is reached.
-  /// The job keeps its place among the jobs with its key. A handler should return after this call.
+  /// The job keeps its place among the jobs with its key. A handler can return at once: its worker
+  /// waits for the result, and treats a failure like an exception of the handler.
   ///
   /// @param delay how long until a worker may take the job again
   /// @return false if this worker no longer holds the job; see [#ack]

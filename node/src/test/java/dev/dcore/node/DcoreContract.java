@@ -598,6 +598,27 @@ abstract class DcoreContract {
   }
 
   @Test
+  void jobIsNotAcknowledgedIfItsHandlerFailsToPostponeIt() throws Exception {
+    JobQueue<String> queue = at(1).queue(own("postponed"), String.class);
+    long number = queue.put("postponed", JobOptions.DEFAULT.withAttempts(1)).get();
+    var _ = queue.put("last").get();
+    BlockingQueue<String> reached = new LinkedBlockingQueue<>();
+    JobHandler<String> handler =
+        (body, job) -> {
+          if (job.number() == number) {
+            var _ = job.giveBack(Duration.ofDays(1_000));
+          } else {
+            reached.add(body);
+          }
+        };
+    try (Subscription _ = queue.work(handler)) {
+      assertEquals("last", next(reached));
+    }
+
+    assertTrue(queue.lastFailure(number).get().orElseThrow().contains("at most a year"));
+  }
+
+  @Test
   void jobKeepsTheFailureOfItsHandlerOrOfItsBody() throws Exception {
     JobQueue<Price> prices = at(1).queue(own("failing"), Price.class);
     JobOptions once = new JobOptions("", Duration.ZERO, 1);

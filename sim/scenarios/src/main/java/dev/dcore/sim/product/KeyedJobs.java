@@ -77,7 +77,7 @@ final class KeyedJobs implements FeatureWorkload {
       throw new IOException("the job fails on purpose");
     }
     if (load.sometimes(0.1)) {
-      boolean _ = Dcore.await(job.giveBack(load.millis(0, 1_000)));
+      var _ = job.giveBack(load.millis(0, 1_000));
       return;
     }
     boolean continues = load.sometimes(0.2);

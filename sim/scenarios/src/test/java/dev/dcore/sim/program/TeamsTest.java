@@ -32,6 +32,7 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.JobOptions;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
@@ -683,8 +684,10 @@ final class TeamsTest {
           List.of("web"),
           client.configuration().list().stream().map(Configuration.Version::key).toList());
       assertFalse(client.keyValues().list("").toString().contains("shop"));
+      var _ = client.queue("web", String.class).put("x", JobOptions.DEFAULT.withKey("a")).get();
     }
     assertTrue(audit("web").toString().contains("queue.put"));
+    assertFalse(audit("web").toString().contains("keyedput"));
   }
 
   private static List<Executable> use(DcoreClient client, String name) {

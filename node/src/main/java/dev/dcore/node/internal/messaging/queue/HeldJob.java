@@ -1,10 +1,12 @@
 package dev.dcore.node.internal.messaging.queue;
 
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.internal.store.queue.QueueCommand;
 import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMessages;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.QueueAnswer;
+import dev.dcore.node.Dcore;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Job;
 import dev.dcore.node.JobOptions;
@@ -24,6 +26,7 @@ public final class HeldJob<T> extends Job<T> {
 
   private final StoredQueue<T> queue;
   private final TakenJob job;
+  private volatile @Nullable CompletableFuture<Boolean> postponement;
 
   HeldJob(StoredQueue<T> queue, TakenJob job) {
     this.queue = queue;
@@ -139,12 +142,23 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public CompletableFuture<Boolean> giveBack() {
-    return giveBack(Duration.ZERO);
+    return queue.giveBack(receipt(), Duration.ZERO);
   }
 
   @Override
   public CompletableFuture<Boolean> giveBack(Duration delay) {
-    return queue.giveBack(receipt(), delay);
+    CompletableFuture<Boolean> call = queue.giveBack(receipt(), delay);
+    postponement = call;
+    return call.copy();
+  }
+
+  /// Throws if the handler tried in vain to postpone the job. Its worker would otherwise
+  /// acknowledge a job that has not run.
+  void awaitPostponement() throws DcoreException, InterruptedException {
+    CompletableFuture<Boolean> call = postponement;
+    if (call != null) {
+      boolean _ = Dcore.await(call);
+    }
   }
 
   @Override

@@ -171,16 +171,16 @@ public final class QueueApi {
       @Field(value = "The waiting jobs that are behind an earlier job of their key.", since = "0.8")
           int heldBack,
       @Field(value = "The keys that a dead job holds back.", since = "0.8") int deadKeys) {
-    static Counts of(QueueAnswer.Counts of) {
+    static Counts of(QueueAnswer.Counts jobs) {
       return new Counts(
-          of.queue(),
-          of.waiting(),
-          of.delayed(),
-          of.taken(),
-          of.dead(),
-          of.partial(),
-          of.heldBack(),
-          of.deadKeys());
+          jobs.queue(),
+          jobs.waiting(),
+          jobs.delayed(),
+          jobs.taken(),
+          jobs.dead(),
+          jobs.partial(),
+          jobs.heldBack(),
+          jobs.deadKeys());
     }
   }
 

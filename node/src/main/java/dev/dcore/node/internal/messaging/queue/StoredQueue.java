@@ -136,6 +136,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
         return false;
       }
       handler.handle(body, job);
+      job.awaitPostponement();
       return true;
     } finally {
       HeldJob.CURRENT.remove();
