@@ -180,6 +180,8 @@ module dev.dcore.kernel {
       dev.dcore.etcd,
       dev.dcore.node,
       dev.dcore.sim;
+  exports dev.dcore.kernel.internal.store.limiter to
+      dev.dcore.node;
   exports dev.dcore.kernel.internal.store.mvcc to
       dev.dcore.io,
       dev.dcore.node;

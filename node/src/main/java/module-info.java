@@ -52,6 +52,8 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.internal.coordination.configuration to
       dev.dcore.cli;
+  exports dev.dcore.node.internal.coordination.limiter to
+      dev.dcore.cli;
   exports dev.dcore.node.internal.coordination.resources to
       dev.dcore.cli;
   exports dev.dcore.node.internal.crdt to

@@ -12,6 +12,7 @@ import dev.dcore.cli.cluster.StatusCommand;
 import dev.dcore.cli.cluster.UpCommand;
 import dev.dcore.cli.coordination.CoordinatorCommand;
 import dev.dcore.cli.coordination.ElectCommand;
+import dev.dcore.cli.coordination.LimiterCommand;
 import dev.dcore.cli.coordination.LockCommand;
 import dev.dcore.cli.coordination.SchedulesCommand;
 import dev.dcore.cli.coordination.ServiceCommand;
@@ -133,6 +134,7 @@ final class CommandList implements IHelpSectionRenderer {
               new Entry("service", ServiceCommand.class),
               new Entry("lock", LockCommand.class),
               new Entry("elect", ElectCommand.class),
+              new Entry("limiter", LimiterCommand.class),
               new Entry("schedules", SchedulesCommand.class),
               new Entry("coordinator", CoordinatorCommand.class)),
           new Subject(

@@ -422,6 +422,31 @@ class CoordinationCommandsTest {
         .is(2, "is the wildcard address");
   }
 
+  @Test
+  void aLimitersRateIsSetUsedShownAndReset() {
+    run("limiter", "acquire", "mails").is(1, "has no rate");
+    run("limiter", "show", "mails").is(1, "no rate is set");
+    assertEquals(
+        "mails: 0.0001 per second, burst 1 (set); 1 available\n",
+        run("limiter", "set", "mails", "--rate", "0.0001", "--burst", "1").out());
+    assertEquals("acquired\n", run("limiter", "acquire", "mails").out());
+    run("limiter", "acquire", "mails", "--rate", "99", "--burst", "9").is(1, "limit is reached");
+    assertTrue(run("limiter", "show", "mails").out().endsWith("(set); 0 available\n"));
+
+    assertEquals("reset mails\n", run("limiter", "reset", "mails").out());
+    run("limiter", "reset", "mails").is(1, "no rate is set");
+    assertEquals(
+        "acquired\n",
+        run("limiter", "acquire", "mails", "--rate", "2", "--burst", "1", "--wait", "1m").out());
+  }
+
+  @Test
+  void aLimiterRejectsInvalidRates() {
+    run("limiter", "set", "a", "--rate", "0", "--burst", "1").is(2, "must be above 0");
+    run("limiter", "set", "a", "--rate", "NaN", "--burst", "1").is(2, "rate must be a number");
+    run("limiter", "acquire", "a", "--rate", "1").is(2, "both rate and burst");
+  }
+
   /// Inserts `--data-dir` right after the subcommand, because options must precede a child command.
   private static Dcore.Ended run(String... arguments) {
     int words = List.of("lock", "elect", "schedules").contains(arguments[0]) ? 1 : 2;

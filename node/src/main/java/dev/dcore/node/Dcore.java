@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | handles | their calls |
 /// |---|---|
-/// | shared state: [#members], [#keyValues], [#locks], [#configuration], [#services], [#crdts], [#aggregates] | block, and throw [DcoreException] |
+/// | shared state: [#members], [#keyValues], [#locks], [#configuration], [#services], [#crdts], [#aggregates], [#rateLimiter] | block, and throw [DcoreException] |
 /// | messages: [#queue], [#durableTopic], [#requests], [#stateMachine] | return futures, which fail with [DcoreException] |
 ///
 /// [#await] turns a future into a blocking call. Blocking is cheap on a virtual thread. Handlers
@@ -126,6 +126,20 @@ public interface Dcore extends AutoCloseable {
   /// @param name 1 to 200 characters
   /// @param type the type of the messages, for the [Codec]; `byte[]` bypasses the codec
   <T> KeptTopic<T> durableTopic(String name, Class<T> type);
+
+  /// Returns a rate limiter that all members and clients share by name. The call is cheap, and an
+  /// idle limiter takes no space, so a service can have one for each customer.
+  ///
+  /// The declared rate applies unless [RateLimiter#setRate] has stored one. If programs declare
+  /// different rates, the one in force stays until they have taken no permit with it for 10 s.
+  ///
+  /// @param name 1 to 200 characters
+  /// @param permitsPerSecond above 0, and enough to refill the burst in a year
+  /// @param burst the most permits that are available at once, at least 1
+  /// @throws IllegalArgumentException if an argument is out of range
+  default RateLimiter rateLimiter(String name, double permitsPerSecond, int burst) {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Returns the replicated data types (CRDTs), which a member can update even while it is
   /// partitioned from the others. They are available whichever coordinator (Raft, gossip, etcd or

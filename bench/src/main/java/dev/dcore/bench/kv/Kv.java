@@ -156,6 +156,9 @@ public final class Kv {
                 () ->
                     kv.compare(QUEUES, each -> kv.publishedComparisons(each).queuesWithTargets())),
             new Benchmark.Part("job-keys", kv::jobKeys),
+            new Benchmark.Part(
+                "limiter",
+                () -> kv.compare(PermitLoad.KINDS, KvContender.FEW_KEYS, PermitLoad::rows)),
             // Measures leader failover and a restart with a large log. The only peer here is etcd.
             new Benchmark.Part(
                 "failures", () -> kv.compareOursWith(etcd, new KvFailures(progress)::rows)),

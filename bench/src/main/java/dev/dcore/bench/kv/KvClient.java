@@ -1,5 +1,6 @@
 package dev.dcore.bench.kv;
 
+import dev.dcore.node.RateLimiter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +25,11 @@ public interface KvClient extends AutoCloseable {
   /// Gives all later calls a deadline, which the server is told. Only etcd's client supports it.
   default void setTimeout(Duration timeout) {
     throw new UnsupportedOperationException("this client does not support deadlines");
+  }
+
+  /// Returns the rate limiter of [PermitLoad]. Only our own clients have one.
+  default RateLimiter limiter() {
+    throw new UnsupportedOperationException("this client has no rate limiter");
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// read IN_FLIGHT MILLIS             reads random keys
 /// paced PER_SECOND MILLIS           writes random keys at a fixed rate
 /// watched WATCHERS MILLIS           writes one key at a time, and waits for all watchers
+/// permits CALLERS MILLIS            takes permits of a rate limiter
 /// failover                          starts writing in the background, to measure a failover
 /// timeout MILLIS                    gives all later calls a deadline
 /// flood CAPACITY SECONDS            runs a [Flood]
@@ -74,6 +75,10 @@ public final class KvLoadMain {
         }
         long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
         yield KvLoad.run(watched, records, KvLoad.Kind.WRITE, 1, nanos).line();
+      }
+      case "permits" -> {
+        long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
+        yield PermitLoad.run(client.limiter(), Integer.parseInt(words[1]), nanos).line();
       }
       case "timeout" -> {
         client.setTimeout(Duration.ofMillis(Long.parseLong(words[1])));

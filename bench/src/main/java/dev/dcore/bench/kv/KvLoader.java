@@ -54,6 +54,10 @@ public final class KvLoader implements AutoCloseable {
         "read " + outstanding + " " + duration.toMillis(), duration.plus(TIMEOUT_MARGIN));
   }
 
+  KvMeasured permits(int callers, Duration duration) throws TestbedFailed, InterruptedException {
+    return measure("permits " + callers + " " + duration.toMillis(), duration.plus(TIMEOUT_MARGIN));
+  }
+
   /// Writes one key at a time, and waits until all watchers have the event. The first call creates
   /// the watchers, and later calls reuse them.
   KvMeasured writeWatched(int watchers, Duration duration)

@@ -2,6 +2,7 @@ package dev.dcore.bench.kv;
 
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.node.KeyValues;
+import dev.dcore.node.RateLimiter;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,11 @@ final class RemoteClient implements KvClient {
     return keyValues
         .get(key.getBytes(StandardCharsets.US_ASCII))
         .thenApply(found -> found.map(KvItem::value).orElse(NOTHING));
+  }
+
+  @Override
+  public RateLimiter limiter() {
+    return client.rateLimiter("bench", PermitLoad.LIMIT, PermitLoad.LIMIT);
   }
 
   @Override

@@ -24,7 +24,8 @@ public enum Subject {
   SEMAPHORE(Permits::new, Permits.class, "locks"),
   PRESENCE(Presence::new, Presence.class, "crdts"),
   REQUEST(Greetings::new, Greetings.class, "messaging"),
-  AGGREGATE(Sessions::new, Sessions.class, "aggregates");
+  AGGREGATE(Sessions::new, Sessions.class, "aggregates"),
+  LIMITER(Throttles::new, Throttles.class, "locks");
 
   /// Most of a run's cost is the cluster itself, so several subjects share it.
   private static final int PER_SEED = 5;

@@ -10,6 +10,7 @@ import dev.dcore.kernel.internal.store.QuotaMachine;
 import dev.dcore.kernel.internal.store.ReplicatedState;
 import dev.dcore.kernel.internal.store.access.AccessMachine;
 import dev.dcore.kernel.internal.store.etcd.EtcdLimits;
+import dev.dcore.kernel.internal.store.limiter.LimiterMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.kernel.internal.store.topic.TopicMachine;
 import dev.dcore.kernel.persistence.log.LogConfig;
@@ -67,13 +68,15 @@ public record GroupConfig(
   }
 
   /// Builds a store's complete state machine. It combines the key-value machine, the built-in
-  /// machines for access control, queues, topics and quotas, and the given additional machines.
+  /// machines for access control, queues, topics, limiters and quotas, and the given additional
+  /// machines.
   public static StateMachine everyStore(
       KvMachine keyValues, SortedMap<String, ? extends StateMachine> others) {
     SortedMap<String, StateMachine> all = new TreeMap<>(others);
     all.put(AccessMachine.NAME, new AccessMachine());
     all.put(QueueMachine.NAME, new QueueMachine());
     all.put(TopicMachine.NAME, new TopicMachine());
+    all.put(LimiterMachine.NAME, new LimiterMachine());
     all.put(QuotaMachine.NAME, new QuotaMachine(all));
     return new NamedMachines(keyValues, all);
   }

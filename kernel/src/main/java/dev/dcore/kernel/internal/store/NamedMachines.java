@@ -47,6 +47,10 @@ public final class NamedMachines implements StateMachine {
   /// could otherwise change their own rights and quotas.
   public static final String ACCESS = ".access";
 
+  /// The name of the state machine of rate limiters. If one of its steps fails, the transaction
+  /// ends like one whose comparison failed, so that the caller runs it again.
+  public static final String LIMITER = ".limiter";
+
   /// The first byte of a request to a named state machine. No message of [KvMessages] begins with
   /// it.
   private static final byte NAMED = 0;
@@ -118,6 +122,9 @@ public final class NamedMachines implements StateMachine {
       byte[] result = apply(request, machineState, state);
       if (step.required().length > 0 && !Arrays.equals(result, step.required())) {
         state.discard();
+        if (request.name.equals(LIMITER)) {
+          return KvMessages.ANSWERS.encode(new KvAnswer.Decided(0, false, List.of()));
+        }
         // The empty answer tells the caller that a step failed and nothing was written.
         return new byte[0];
       }

@@ -88,6 +88,9 @@ public final class StoreVersion {
   /// A topic's default limits remove only messages that every subscriber has handled.
   public static final int UNREAD_MESSAGES_KEPT = 8;
 
+  /// The store has rate limiters.
+  public static final int LIMITERS = 8;
+
   static final int LATEST = 8;
 
   private StoreVersion() {}

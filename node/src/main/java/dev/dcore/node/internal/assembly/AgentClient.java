@@ -16,6 +16,7 @@ import dev.dcore.node.Crdts;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.MessageFailed;
+import dev.dcore.node.RateLimiter;
 import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
 import dev.dcore.node.Subscription;
@@ -197,6 +198,11 @@ public final class AgentClient extends DcoreClient {
   @Override
   public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
     return session.apis(storeTimeout).topics().topic(name, type, payloads);
+  }
+
+  @Override
+  public RateLimiter rateLimiter(String name, double permitsPerSecond, int burst) {
+    return session.apis(storeTimeout).limiters().limiter(name, permitsPerSecond, burst);
   }
 
   @Override

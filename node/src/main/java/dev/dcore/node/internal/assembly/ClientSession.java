@@ -8,6 +8,7 @@ import dev.dcore.node.internal.context.Scheduler;
 import dev.dcore.node.internal.coordination.Sessions;
 import dev.dcore.node.internal.coordination.catalogue.CatalogueFeature;
 import dev.dcore.node.internal.coordination.configuration.ConfigurationFeature;
+import dev.dcore.node.internal.coordination.limiter.Limiters;
 import dev.dcore.node.internal.crdt.AgentCrdts;
 import dev.dcore.node.internal.crdt.CrdtSession;
 import dev.dcore.node.internal.crdt.UpdateOrder;
@@ -41,7 +42,12 @@ final class ClientSession {
 
   /// The APIs for keys, queues, topics and CRDTs, all configured with the same request timeout.
   record Apis(
-      StorePort store, Utf8KeyValues keyValues, Queues queues, Topics topics, CrdtSession crdts) {}
+      StorePort store,
+      Utf8KeyValues keyValues,
+      Queues queues,
+      Topics topics,
+      Limiters limiters,
+      CrdtSession crdts) {}
 
   /// The state that belongs to one client name. Locks are held under this name, through the leases
   /// of `sessions`. The configuration and the service catalogue use the same sessions.
@@ -87,6 +93,7 @@ final class ClientSession {
             new StoredKeyValues(keys, scheduler), leases, store, keys::mayChangeStores),
         new Queues(store, new AgentJobs(agents), stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler),
+        new Limiters(store, stop, scheduler),
         CrdtSession.of(
             new AgentCrdts(agents, stop, crdtUpdates),
             new Payloads(Codec.JSON_RECORDS),

@@ -16,6 +16,7 @@ import dev.dcore.node.internal.coordination.applications.ApplicationsFeature;
 import dev.dcore.node.internal.coordination.applications.Deployment;
 import dev.dcore.node.internal.coordination.catalogue.CatalogueFeature;
 import dev.dcore.node.internal.coordination.configuration.ConfigurationFeature;
+import dev.dcore.node.internal.coordination.limiter.LimiterFeature;
 import dev.dcore.node.internal.coordination.resources.ResourcesFeature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.diagnostics.DiagnosticsFeature;
@@ -60,6 +61,7 @@ final class Features implements Feature {
   final TracingFeature tracing;
   final QueueFeature queues;
   final TopicsFeature topics;
+  final LimiterFeature limiters;
   final CrdtFeature crdts;
   final AggregatesFeature aggregates;
   final CoordinationFeature coordination;
@@ -127,6 +129,7 @@ final class Features implements Feature {
     add(new ReconciliationFeature(context, store, messages));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
     topics = add(new TopicsFeature(context, store, messaging.payloads(), members.reports()));
+    limiters = add(new LimiterFeature(context, store));
     crdts = add(new CrdtFeature(context, messaging.payloads()));
     aggregates = add(new AggregatesFeature(context));
     coordination =

@@ -30,6 +30,7 @@ import dev.dcore.node.MemberChange;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
+import dev.dcore.node.RateLimiter;
 import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
 import dev.dcore.node.Resources;
@@ -199,6 +200,11 @@ public final class MemberNode extends Node {
   @Override
   public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
     return features.topics.topic(name, type);
+  }
+
+  @Override
+  public RateLimiter rateLimiter(String name, double permitsPerSecond, int burst) {
+    return features.limiters.limiters().limiter(name, permitsPerSecond, burst);
   }
 
   /// Returns a page of the durable topics with their subscribers, ordered by name.

@@ -117,7 +117,7 @@ public final class OrderlyStop {
   }
 
   /// Whether the node has stopped.
-  boolean isHalted() {
+  public boolean isHalted() {
     return halted;
   }
 

@@ -8,11 +8,10 @@ import java.lang.annotation.Target;
 /// Describes a component of a request record. It is needed only if the component's name and type
 /// are not sufficient.
 ///
-/// Each component maps to an HTTP query parameter. It can be a string, bytes, a whole number, a
-/// boolean, a `Duration` in milliseconds, an `Instant` in milliseconds since 1970, an enum in lower
-/// case, or a list of strings (a repeated parameter). The components of a nested record become
-/// parameters too. A parameter is required unless it is `@Nullable`, a list, a boolean, or has a
-/// default.
+/// Each component maps to an HTTP query parameter. It can be a string, bytes, a number, a boolean,
+/// a `Duration` in milliseconds, an `Instant` in milliseconds since 1970, an enum in lower case, or
+/// a list of strings (a repeated parameter). The components of a nested record become parameters
+/// too. A parameter is required unless it is `@Nullable`, a list, a boolean, or has a default.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Param {

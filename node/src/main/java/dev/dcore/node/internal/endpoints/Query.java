@@ -8,6 +8,7 @@ import dev.dcore.node.admin.Routes;
 import dev.dcore.node.internal.base.Texts;
 import dev.dcore.node.internal.base.json.Shape;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -215,6 +216,9 @@ final class Query {
       return ApiDialect.constant(type, text);
     }
     try {
+      if (type == double.class || type == Double.class) {
+        return ApiDialect.number(type, new BigDecimal(text).doubleValue());
+      }
       long number = Long.parseLong(text);
       if (number < min || number > max) {
         return null;

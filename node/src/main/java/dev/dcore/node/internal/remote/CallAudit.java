@@ -5,6 +5,8 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.StoreTransaction;
+import dev.dcore.kernel.internal.store.limiter.LimiterMachine;
+import dev.dcore.kernel.internal.store.limiter.LimiterMessages;
 import dev.dcore.kernel.internal.store.queue.QueueCommand;
 import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMessages;
@@ -226,8 +228,21 @@ final class CallAudit {
     } else if (machine.equals(TopicMachine.NAME)) {
       TopicCommand command = TopicMessages.COMMANDS.decode(body);
       entry.operation(operation("topic.", command)).name(command.topic());
+    } else if (machine.equals(LimiterMachine.NAME)) {
+      describeLimiterCommand(entry, LimiterMessages.COMMANDS.decode(body));
     } else {
       entry.operation("machine.submit").name(machine);
+    }
+  }
+
+  private static void describeLimiterCommand(AuditEntry entry, LimiterMessages.Command command) {
+    entry.name(command.name());
+    if (command instanceof LimiterMessages.SetRate(_, var rate)) {
+      entry.operation("limiter.set");
+      entry.detail("rate", rate.permitsPerSecond()).detail("burst", rate.burst());
+    } else {
+      entry.operation(
+          command instanceof LimiterMessages.Reset ? "limiter.reset" : "limiter.acquire");
     }
   }
 
@@ -262,6 +277,8 @@ final class CallAudit {
         case TopicQuestion.Find find -> entry.name(find.topic());
         case TopicQuestion.Topics _ -> {}
       }
+    } else if (machine.equals(LimiterMachine.NAME)) {
+      entry.operation("limiter.read").name(LimiterMessages.QUESTIONS.decode(body).name());
     } else {
       entry.operation("machine.ask").name(machine);
     }

@@ -12,6 +12,8 @@ import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.StoreTransaction;
 import dev.dcore.kernel.internal.store.access.Kind;
 import dev.dcore.kernel.internal.store.etcd.EtcdKeys;
+import dev.dcore.kernel.internal.store.limiter.LimiterMachine;
+import dev.dcore.kernel.internal.store.limiter.LimiterMessages;
 import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMessages;
 import dev.dcore.kernel.internal.store.queue.QueueQuestion;
@@ -200,6 +202,8 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> readKey) {
           Arrays.equals(command, TopicMachine.upgrade())
               ? Refusal.NONE
               : pass.refusal(WRITE, Kind.TOPICS, TopicMessages.COMMANDS.decode(command).topic());
+      case LimiterMachine.NAME ->
+          pass.refusal(WRITE, Kind.LOCKS, LimiterMessages.COMMANDS.decode(command).name());
       case String customMachine -> pass.refusal(WRITE, Kind.MACHINES, customMachine);
     };
   }
@@ -224,17 +228,18 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> readKey) {
             case TopicQuestion.Find find -> pass.refusal(READ, Kind.TOPICS, find.topic());
             case TopicQuestion.Topics _ -> pass.refusal(Role.READ);
           };
+      case LimiterMachine.NAME ->
+          pass.refusal(READ, Kind.LOCKS, LimiterMessages.QUESTIONS.decode(question).name());
       case String customMachine -> pass.refusal(READ, Kind.MACHINES, customMachine);
     };
   }
 
   /// Authorizes a query to a state machine's *companion*: the unreplicated state that the machine
   /// keeps on the leader. Such a query needs write rights, because it may change that state. A
-  /// keep-alive is an example. The queues are an exception, because their queries only list jobs
-  /// and queues.
+  /// keep-alive is an example. Queues and limiters are exceptions, because their queries only read.
   Refusal leaderRefusal(String machine, byte[] question) throws MalformedFrame {
     return switch (machine) {
-      case QueueMachine.NAME -> questionRefusal(machine, question);
+      case QueueMachine.NAME, LimiterMachine.NAME -> questionRefusal(machine, question);
       case TopicMachine.NAME -> pass.refusal(Role.OPERATE);
       case String customMachine -> pass.refusal(WRITE, Kind.MACHINES, customMachine);
     };

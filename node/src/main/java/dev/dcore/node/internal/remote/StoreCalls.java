@@ -12,6 +12,7 @@ import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.store.KvSwap;
 import dev.dcore.kernel.internal.store.access.Action;
 import dev.dcore.kernel.internal.store.access.Rights;
+import dev.dcore.kernel.internal.store.limiter.LimiterMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMessages;
 import dev.dcore.kernel.internal.store.topic.TopicMachine;
@@ -301,13 +302,15 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
                     : ByteBuffer.allocate(Long.BYTES).putLong(sum.getAsLong()).array());
   }
 
-  /// Checks that clients may address this state machine, and returns its name. Apart from queues
-  /// and topics, only user-defined machines are allowed, whose names follow the rules for member
-  /// names.
+  /// Checks that clients may address this state machine, and returns its name. Apart from queues,
+  /// topics and limiters, only user-defined machines are allowed, whose names follow the rules for
+  /// member names.
   ///
   /// @throws IllegalArgumentException for any other name, such as that of an internal machine
   static String machine(String name) {
-    return name.equals(QueueMachine.NAME) || name.equals(TopicMachine.NAME)
+    return name.equals(QueueMachine.NAME)
+            || name.equals(TopicMachine.NAME)
+            || name.equals(LimiterMachine.NAME)
         ? name
         : MemberName.require("the name of a state machine", name);
   }

@@ -26,6 +26,7 @@ public final class MachineSteps {
   private final List<StoreTransaction.Step> steps = new ArrayList<>();
   private final List<UnaryOperator<Commit>> aroundCommit = new ArrayList<>();
   private final Map<String, byte[]> upgrades = new LinkedHashMap<>();
+  private final Map<Object, Integer> counts = new LinkedHashMap<>();
 
   /// Sends the transaction to the store.
   @FunctionalInterface
@@ -47,6 +48,16 @@ public final class MachineSteps {
     if (!contains(machine, command)) {
       steps.add(new StoreTransaction.Step(NamedMachines.request(machine, command), answer));
     }
+  }
+
+  /// Like [#require], but keeps duplicates, and adds one to the subject's [#count].
+  public void requireCounted(Object subject, String machine, byte[] command, byte[] answer) {
+    steps.add(new StoreTransaction.Step(NamedMachines.request(machine, command), answer));
+    counts.merge(subject, 1, Integer::sum);
+  }
+
+  public int count(Object subject) {
+    return counts.getOrDefault(subject, 0);
   }
 
   public boolean contains(String machine, byte[] command) {
@@ -74,6 +85,7 @@ public final class MachineSteps {
     steps.clear();
     aroundCommit.clear();
     upgrades.clear();
+    counts.clear();
   }
 
   /// Commits the key-value transaction and all collected commands as one log entry.

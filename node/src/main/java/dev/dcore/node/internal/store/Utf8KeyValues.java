@@ -213,7 +213,7 @@ public final class Utf8KeyValues extends TextKeyValues {
         false, found.items().stream().findFirst().map(item -> Texts.of(item.value())));
   }
 
-  static <T> T await(CompletableFuture<T> future) throws GroupFailed, InterruptedException {
+  public static <T> T await(CompletableFuture<T> future) throws GroupFailed, InterruptedException {
     // A thread that cleans up after an earlier interrupt still wants its call to take effect.
     boolean withdraws = CallFuture.isHandedOut(future) && !Thread.currentThread().isInterrupted();
     try {

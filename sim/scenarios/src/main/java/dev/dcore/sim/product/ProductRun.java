@@ -106,6 +106,9 @@ final class ProductRun {
     if (!settings.swarm() || simulation.choices("product").choice("keyed-jobs").chance(0.25)) {
       workloads.put("keyed-jobs", new KeyedJobs(runState));
     }
+    if (!settings.swarm() || simulation.choices("product").choice("rates").chance(0.25)) {
+      workloads.put("rates", new Rates(runState));
+    }
   }
 
   /// Selects the features or procedures of this run. Normally it selects all of them. In swarm
@@ -144,7 +147,7 @@ final class ProductRun {
     allowedProcedures = List.of();
   }
 
-  /// Leaves out a workload.
+  /// Leaves out a workload, so that the seeds which mutants recorded without it keep their runs.
   void without(String workload) {
     workloads.remove(workload);
   }

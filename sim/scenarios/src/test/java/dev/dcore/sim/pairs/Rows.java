@@ -41,6 +41,7 @@ import dev.dcore.node.KeyChange;
 import dev.dcore.node.MemberAggregates;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
+import dev.dcore.node.RateLimiter;
 import dev.dcore.node.Records;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.ReplicatedMachine;
@@ -61,6 +62,7 @@ import dev.dcore.node.internal.coordination.CoordinationFeature;
 import dev.dcore.node.internal.coordination.applications.ApplicationsFeature;
 import dev.dcore.node.internal.coordination.catalogue.CatalogueFeature;
 import dev.dcore.node.internal.coordination.configuration.ConfigurationFeature;
+import dev.dcore.node.internal.coordination.limiter.LimiterFeature;
 import dev.dcore.node.internal.coordination.resources.ResourcesFeature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.diagnostics.DiagnosticsFeature;
@@ -369,6 +371,13 @@ final class Rows {
   Use enqueue() {
     JobQueue<String> queue = dcore.queue(name, String.class);
     return stored(value -> queue.put(value).get(), value -> hasJob(name, value));
+  }
+
+  @Row(
+      name = "take a permit of a new limiter",
+      covers = {LimiterFeature.class, RateLimiter.class})
+  Use permit() {
+    return new Use.Query(value -> assertTrue(dcore.rateLimiter(value, 10, 1).acquire(TIMEOUT)));
   }
 
   @Row(name = "take and finish a job")

@@ -30,6 +30,16 @@ public final class FocusedRun {
     return run(seed, log, runState -> List.of(new Tickets(runState)));
   }
 
+  public static RunResult ofRates(long seed, RunChoices log) {
+    return new ProductScenario(ProductScenario.Settings.of(seed, 3), log)
+        .run(
+            _ -> {},
+            run -> {
+              run.only(runState -> List.of(new Rates(runState)));
+              run.only(Procedures.Procedure.RESTORE);
+            });
+  }
+
   public static RunResult ofTopics(long seed, RunChoices log) {
     return run(
         seed,
@@ -56,6 +66,7 @@ public final class FocusedRun {
 
   private static void keepRecordedWorkloads(ProductRun run) {
     run.without("keyed-jobs");
+    run.without("rates");
   }
 
   /// Runs a swarm of workloads and faults in which the operator only performs restores.

@@ -7,6 +7,9 @@ import dev.dcore.kernel.internal.store.KvMessages;
 import dev.dcore.kernel.internal.store.LargePut;
 import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.StoreTransaction;
+import dev.dcore.kernel.internal.store.limiter.LimiterMachine;
+import dev.dcore.kernel.internal.store.limiter.LimiterMessages;
+import dev.dcore.kernel.internal.store.limiter.Rate;
 import dev.dcore.kernel.internal.store.queue.QueueCommand;
 import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.kernel.internal.store.queue.QueueMessages;
@@ -40,7 +43,7 @@ final class RawCalls {
     boolean reads() {
       return switch (call.kind()) {
         case QUERY, ASK, NOTICE -> true;
-        case ASK_LEADER -> call.machine().equals(QueueMachine.NAME);
+        case ASK_LEADER -> List.of(QueueMachine.NAME, LimiterMachine.NAME).contains(call.machine());
         case EXECUTE, ADD, SUBMIT, FENCE, UNKNOWN -> false;
       };
     }
@@ -68,6 +71,7 @@ final class RawCalls {
     calls.keys(utf8(name), lease);
     calls.queues(name);
     calls.topics(name);
+    calls.limiters(name);
     calls.command(name, name, VALUE);
     calls.add(name, Kind.ASK, name, VALUE);
     calls.add(name, Kind.ASK_LEADER, name, VALUE);
@@ -161,6 +165,20 @@ final class RawCalls {
             new TopicQuestion.Topics(""))) {
       add(each, Kind.ASK, TopicMachine.NAME, TopicMessages.QUESTIONS.encode(each));
     }
+  }
+
+  private void limiters(String name) {
+    Rate rate = new Rate(1, 1);
+    for (LimiterMessages.Command each :
+        List.of(
+            new LimiterMessages.Take(name, rate, 1, 0),
+            new LimiterMessages.Charge(name, rate),
+            new LimiterMessages.SetRate(name, rate),
+            new LimiterMessages.Reset(name))) {
+      command(each, LimiterMachine.NAME, LimiterMessages.COMMANDS.encode(each));
+    }
+    var peek = new LimiterMessages.Peek(name, rate);
+    add(peek, Kind.ASK_LEADER, LimiterMachine.NAME, LimiterMessages.QUESTIONS.encode(peek));
   }
 
   /// Adds the key transaction both on its own and wrapped in a `StoreTransaction`.

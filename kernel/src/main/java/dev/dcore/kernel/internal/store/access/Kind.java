@@ -6,7 +6,7 @@ import java.util.Locale;
 /// constants by name.
 public enum Kind {
   KEYS,
-  /// Locks, elections, semaphores, barriers, counters and groups.
+  /// Locks, elections, semaphores, barriers, counters, groups and rate limiters.
   LOCKS,
   QUEUES,
   TOPICS,
