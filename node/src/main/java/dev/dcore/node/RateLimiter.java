@@ -30,7 +30,7 @@ public abstract class RateLimiter {
   public abstract boolean acquire(Duration wait) throws GroupFailed, InterruptedException;
 
   /// Takes a permit when the transaction commits, and none if it does not. If others take the last
-  /// permit first, the transaction runs again. Transactions do not conflict while permits are left.
+  /// permit first, the transaction runs again. Transactions conflict only over the last permits.
   ///
   /// @return false if the limit is reached; the transaction can still commit
   /// @throws IllegalArgumentException if the transaction is not from [TextKeyValues#transact]
