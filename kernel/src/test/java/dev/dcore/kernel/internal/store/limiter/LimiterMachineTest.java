@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.internal.store.AppliedMachine;
-import dev.dcore.kernel.internal.store.NamedMachines;
 import dev.dcore.kernel.internal.store.Operation;
 import dev.dcore.kernel.internal.store.ReplicatedEntry;
 import dev.dcore.kernel.internal.store.StoreVersion;
@@ -178,10 +177,9 @@ final class LimiterMachineTest {
   void theStoredFormatsKeepTheirBytes() {
     byte[] take = LimiterMessages.COMMANDS.encode(new Take("a", FIVE, 2, 3));
     byte[] record = Limiter.CODEC.encode(new Limiter(new Bucket(FIVE, 1, 2), true, 3, 4, 5));
+    assertEquals("010a0161120b090000000000001440100a18022003", HexFormat.of().formatHex(take));
     assertEquals(
-        "X",
-        HexFormat.of().formatHex(NamedMachines.request(LimiterMachine.NAME, take))
-            + " "
-            + HexFormat.of().formatHex(record));
+        "0a180a0b090000000000001440100a11000000000000f03f18021001180320042805",
+        HexFormat.of().formatHex(record));
   }
 }
