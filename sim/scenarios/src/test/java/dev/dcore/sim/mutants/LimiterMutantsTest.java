@@ -16,24 +16,24 @@ class LimiterMutantsTest extends ScenarioMutantsTest {
               NODE + "PermitGate.java",
               "if (spare == 0 || nowNanos - spareUntilNanos >= 0) {",
               "if (spare == 0) {",
-              1),
+              5),
           new Mutant(
               "commits-a-transaction-without-its-permit",
               NODE + "StoredLimiter.java",
-              "charge, LimiterMessages.paid());",
-              "charge, new byte[0]);",
+              "steps.requireCounted(key, LimiterMachine.NAME, charge, LimiterMessages.paid());",
+              "steps.requireCounted(key, LimiterMachine.NAME, charge, new byte[0]);",
               1),
           new Mutant(
               "refills-a-limiter-by-a-restore",
               KERNEL + "Limiter.java",
               "if (found.era != state.era()) {",
               "if (false) {",
-              1),
+              9),
           new Mutant(
               "lets-a-declared-rate-override-a-set-one",
               KERNEL + "Limiter.java",
-              "if (!found.isSet && !declared.equals(Rate.NONE) &&",
-              "if (!declared.equals(Rate.NONE) &&",
+              "if (!found.isSet && !declared.equals(Rate.NONE) && nowNanos >= lapsedNanos) {",
+              "if (!declared.equals(Rate.NONE) && nowNanos >= lapsedNanos) {",
               1));
 
   LimiterMutantsTest() {
