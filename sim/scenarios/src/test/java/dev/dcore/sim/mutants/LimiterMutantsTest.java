@@ -22,7 +22,7 @@ class LimiterMutantsTest extends ScenarioMutantsTest {
               NODE + "StoredLimiter.java",
               "steps.requireCounted(key, LimiterMachine.NAME, charge, LimiterMessages.paid());",
               "steps.requireCounted(key, LimiterMachine.NAME, charge, new byte[0]);",
-              1),
+              2),
           new Mutant(
               "refills-a-limiter-by-a-restore",
               KERNEL + "Limiter.java",

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Implements [RateLimiter], on a member or a client.
-final class StoredLimiter extends RateLimiter {
+public final class StoredLimiter extends RateLimiter {
   private final Limiters limiters;
   private final Limiters.Key key;
   private final Rate declared;
