@@ -898,7 +898,7 @@ final class TeamsTest {
     if (schema.get("enum") instanceof List<?> choices) {
       return choices.getFirst();
     }
-    if (schema.exact("type").equals("integer")) {
+    if (List.of("integer", "number").contains(schema.exact("type"))) {
       return schema.get("minimum") instanceof Number least ? Math.max(1, least.longValue()) : 1;
     }
     return switch (parameter) {
