@@ -67,6 +67,7 @@ public final class FocusedRun {
   private static void keepRecordedWorkloads(ProductRun run) {
     run.without("keyed-jobs");
     run.without("rates");
+    run.without("tickets");
   }
 
   /// Runs a swarm of workloads and faults in which the operator only performs restores.
