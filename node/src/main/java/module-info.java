@@ -46,6 +46,7 @@ module dev.dcore.node {
   exports dev.dcore.node.internal.base.process to
       dev.dcore.cli;
   exports dev.dcore.node.internal.context to
+      dcore.spring.boot.starter,
       dev.dcore.cli,
       dev.dcore.etcd;
   exports dev.dcore.node.internal.coordination.catalogue to
@@ -55,6 +56,9 @@ module dev.dcore.node {
   exports dev.dcore.node.internal.coordination.limiter to
       dev.dcore.cli;
   exports dev.dcore.node.internal.coordination.resources to
+      dev.dcore.cli;
+  exports dev.dcore.node.internal.coordination.schedules to
+      dcore.spring.boot.starter,
       dev.dcore.cli;
   exports dev.dcore.node.internal.crdt to
       dev.dcore.cli;

@@ -1,6 +1,9 @@
 package dev.dcore.cli;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,12 +19,18 @@ import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Node;
+import dev.dcore.node.ScheduledTask;
+import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.base.metrics.Alert;
+import dev.dcore.node.internal.base.metrics.Sample;
 import dev.dcore.node.internal.base.process.Processes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -33,6 +42,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -165,10 +175,47 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  void doctorAndTheMetricsReportSchedulesThatNeedAttention() throws Exception {
+    var keys = agent.node().keyValues();
+    String times = " 2020-05-02T03:00:00Z 2020-05-02T03:00:07Z 7 web";
+    ScheduledTask failing =
+        _ -> {
+          throw new IOException("the database is down");
+        };
+    WorkerGroup group = new WorkerGroup();
+    try (group) {
+      keys.put("dcore/scheduled-run/cut", "running" + times);
+      keys.put("dcore/scheduled-run/early", "succeeded" + times.replace("2020", "2999"));
+      keys.put("dcore/scheduled-run/fine", "succeeded" + times);
+      keys.put("dcore/scheduled-run/" + "x".repeat(300), "not a schedule");
+      // The latest tick was missed, so it runs at once.
+      keys.put("dcore/scheduled/report", "2020-01-01T00:00:00Z");
+      try (var changes = keys.watch("dcore/scheduled-run/report")) {
+        group.collect(() -> agent.node().schedule("report", "@yearly", ZoneOffset.UTC, failing));
+        group.start();
+        while (!keys.get("dcore/scheduled-run/report").orElse("").startsWith("failed")) {
+          assertNotNull(changes.poll(PATIENCE));
+        }
+      }
+      String said = run("doctor").out();
+      assertTrue(said.matches("(?s).*run of report, at \\S+ on n1, has failed.*"), said);
+      assertTrue(said.contains("run of cut, at 2020-05-02T03:00:00Z on web, was cut off"), said);
+      assertTrue(said.contains("delete the key dcore/scheduled/early"), said);
+      assertFalse(said.contains("run of fine"), said);
+      ByteArrayOutputStream metrics = new ByteArrayOutputStream();
+      AdminClient.of(agent.facts(), home).copy("/metrics", metrics);
+      var samples = Sample.parse(metrics.toString(StandardCharsets.UTF_8));
+      assertEquals(1, Alert.SCHEDULE_FAILED.worst(samples).orElseThrow().value());
+    } finally {
+      run("kv", "delete", "--prefix", "dcore/scheduled-run/");
+    }
+  }
+
+  @Test
   void schedulesShowsTheLeaderAndTheLastRunOfEachMethod() throws Exception {
     var keys = agent.node().keyValues();
     String times = " 2030-05-02T03:00:00.004Z 2030-05-02T03:00:07.5Z ";
-    assertEquals("no scheduled methods found\n", run("schedules").out());
+    assertEquals("no schedules found\n", run("schedules").out());
     try (LinearizableStore store = DcoreClient.connect(home).coordination("web 1");
         Grant grant = store.election("scheduled/shop/a.busy").lead(Duration.ofMinutes(1))) {
       String running = "running" + times + grant.fencingToken() + " web 1";
@@ -178,7 +225,7 @@ class CoordinationCommandsTest {
       keys.put("dcore/scheduled-run/shop/d.new", "none" + times + "7 web 2");
       assertEquals(
           """
-          METHOD          LEADER  LAST RAN ON  BEGAN                 ENDED                 STATE
+          NAME            LEADER  LAST RAN ON  BEGAN                 ENDED                 STATE
           shop/a.busy     web 1   web 1        2030-05-02T03:00:00Z  -                     running
           shop/b.crashed  -       web 1        2030-05-02T03:00:00Z  -                     unknown
           shop/c.done     -       web 2        2030-05-02T03:00:00Z  2030-05-02T03:00:07Z  failed
@@ -449,7 +496,7 @@ class CoordinationCommandsTest {
 
   /// Inserts `--data-dir` right after the subcommand, because options must precede a child command.
   private static Dcore.Ended run(String... arguments) {
-    int words = List.of("lock", "elect", "schedules").contains(arguments[0]) ? 1 : 2;
+    int words = List.of("lock", "elect", "schedules", "doctor").contains(arguments[0]) ? 1 : 2;
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(words, List.of("--data-dir", home.toString()));
     return CommandLineTest.run(all.toArray(String[]::new));

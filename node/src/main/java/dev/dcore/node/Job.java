@@ -63,7 +63,8 @@ public abstract class Job<T> {
   public abstract void ackIn(TextTransaction transaction);
 
   /// Like [#ackIn], but also enqueues a successor job, which inherits this job's deduplication ID
-  /// and maximum number of attempts. Use this method for a recurring job. A plain `put` would not
+  /// and maximum number of attempts. Use this method for work that proceeds in steps, and
+  /// [Dcore#schedule] for work that recurs at fixed times. A plain `put` would not
   /// work, because the queue treats the ID of a completed job as a duplicate.
   ///
   /// The successor also inherits this job's key, and runs before the key's other jobs. It keeps

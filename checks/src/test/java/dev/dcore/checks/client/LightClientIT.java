@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LightClientIT {
   private static final Set<String> LIGHT =
       Set.of(
+          "cron-utils",
           "dcore-client",
           "dcore-node",
           "dcore-io",

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.internal.assembly.options.Misconfigured;
 import dev.dcore.node.internal.assembly.options.StartProperties;
+import dev.dcore.node.internal.coordination.schedules.Candidacy;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -54,7 +55,7 @@ public final class DcoreIntegrationAutoConfiguration {
         // Reject a role that contains an unresolved placeholder.
         var _ = StartProperties.resolved("dcore.leader.roles", role);
       }
-      Misconfigured.check("dcore.leader.roles", () -> Elections.requireName(role));
+      Misconfigured.check("dcore.leader.roles", () -> Candidacy.requireName(role));
       List<Candidate> roleCandidates =
           beans.stream().filter(each -> each.getRole().equals(role)).toList();
       candidates.addAll(

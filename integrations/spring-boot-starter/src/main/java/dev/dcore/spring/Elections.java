@@ -7,6 +7,9 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.internal.assembly.options.Misconfigured;
+import dev.dcore.node.internal.context.Scheduler;
+import dev.dcore.node.internal.coordination.schedules.Candidacy;
+import dev.dcore.node.internal.coordination.schedules.Term;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,9 +44,6 @@ final class Elections implements AutoCloseable {
   /// for that work during its shutdown phase.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Maximum length of a name that [LinearizableStore#election] accepts.
-  private static final int NAME_LENGTH_MAX = 200;
-
   private final @Nullable Dcore dcore;
   private final boolean enabled;
   private final Duration lease;
@@ -66,16 +66,6 @@ final class Elections implements AutoCloseable {
           "dcore.leader.lease is only " + lease.toMillis() + "ms",
           "set it to " + LEASE_MIN.toSeconds() + "s or more");
     }
-  }
-
-  /// Validates an election's name without asking the store, because a client may not be able to
-  /// reach the store at startup.
-  static String requireName(String name) {
-    if (name.isBlank() || name.length() > NAME_LENGTH_MAX) {
-      throw new IllegalArgumentException(
-          "the election \"" + name + "\" must have 1 to " + NAME_LENGTH_MAX + " characters");
-    }
-    return name;
   }
 
   /// Makes this instance a candidate in the named election.
@@ -109,10 +99,12 @@ final class Elections implements AutoCloseable {
           "The election of " + name + " needs a store that the members share, with consensus",
           "set dcore.expect, or dcore.coordinator to etcd or zookeeper");
     }
-    Candidacy candidacy = new Candidacy(name, () -> election.apply(session()), onElected);
+    Candidacy candidacy = new Candidacy(name, () -> election.apply(session()), onElected, Scheduler.SYSTEM);
     candidacies.add(candidacy);
     var _ = candidacy.ended().thenRun(() -> candidacies.remove(candidacy));
-    candidacy.start();
+    // Use a platform thread, because the application's code runs on it. A long computation on a
+    // virtual thread would occupy a shared carrier thread.
+    Thread.ofPlatform().daemon().name("dcore-" + name).start(candidacy::run);
     return Optional.of(candidacy);
   }
 
@@ -165,7 +157,7 @@ final class Elections implements AutoCloseable {
   /// Waits briefly for all candidacies to end, and returns whether they did. The wait is
   /// uninterruptible, because giving up early would make successors wait for the lease to expire.
   private boolean awaitCandidaciesEnded() {
-    return Candidacy.whenEnded(candidacies)
+    return Candidacies.whenEnded(candidacies)
         .handle((_, failure) -> failure == null)
         .completeOnTimeout(false, CLEANUP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
         .join();

@@ -1,6 +1,7 @@
 package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.node.internal.coordination.schedules.Term;
 import org.springframework.integration.leader.Context;
 
 /// Represents one term, an uninterrupted period during which this application instance is the

@@ -1,5 +1,7 @@
 package dev.dcore.spring;
 
+import dev.dcore.node.internal.coordination.schedules.Candidacy;
+import dev.dcore.node.internal.coordination.schedules.Term;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -121,7 +123,7 @@ final class LeaderRoles implements SmartLifecycle {
   public void stop(Runnable callback) {
     running = false;
     candidacies.forEach(Candidacy::abort);
-    var _ = Candidacy.whenEnded(candidacies).thenRun(callback);
+    var _ = Candidacies.whenEnded(candidacies).thenRun(callback);
   }
 
   @Override

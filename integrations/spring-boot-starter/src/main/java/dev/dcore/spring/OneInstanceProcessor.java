@@ -1,5 +1,7 @@
 package dev.dcore.spring;
 
+import dev.dcore.node.internal.coordination.schedules.Schedule;
+import dev.dcore.node.internal.coordination.schedules.ScheduledJob;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -114,8 +116,13 @@ final class OneInstanceProcessor extends ScheduledAnnotationBeanPostProcessor {
               }
             };
     ScheduledJob.Alarm alarm = (work, at) -> registrar.scheduler().schedule(asTask.apply(work), at);
-    ScheduledJob.Trigger trigger = job.add(schedule(SCHEDULE.get()), originalTask, alarm);
-    var _ = registrar.started.thenRun(trigger::start);
+    ScheduledJob.Task task =
+        (term, tick) -> {
+          new ScheduledRun(term.fencingToken(), term::held, tick).execute(originalTask::run);
+          return true;
+        };
+    ScheduledJob.Trigger trigger = job.add(schedule(SCHEDULE.get()), task);
+    var _ = registrar.started.thenRun(() -> trigger.start(alarm));
     return asTask.apply(trigger::onCall);
   }
 
@@ -125,7 +132,7 @@ final class OneInstanceProcessor extends ScheduledAnnotationBeanPostProcessor {
     if (!cron.isEmpty()) {
       String zone = resolve(scheduled.zone());
       return new Schedule.Cron(
-          CronExpression.parse(cron),
+          CronExpression.parse(cron)::next,
           zone.isBlank() ? null : StringUtils.parseTimeZoneString(zone).toZoneId());
     }
     ChronoUnit unit = scheduled.timeUnit().toChronoUnit();

@@ -2,6 +2,10 @@ package dev.dcore.spring;
 
 import dev.dcore.node.internal.assembly.options.Misconfigured;
 import dev.dcore.node.internal.assembly.options.StartProperties;
+import dev.dcore.node.internal.coordination.schedules.Candidacy;
+import dev.dcore.node.internal.coordination.schedules.RunHistory;
+import dev.dcore.node.internal.coordination.schedules.ScheduledJob;
+import dev.dcore.node.internal.coordination.schedules.ScheduledName;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.ZoneId;
@@ -15,6 +19,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.KotlinDetector;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.util.function.SingletonSupplier;
@@ -89,7 +94,7 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
             subject,
             () ->
                 explicitName == null
-                    ? ScheduledName.byDefault(application(subject), bean, annotatedMethod)
+                    ? defaultName(application(subject), bean, annotatedMethod)
                     : new ScheduledName(explicitName, explicitName));
     Entry entry = entries.get(name.text());
     if (entry == null) {
@@ -111,6 +116,16 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
           "make the bean a singleton, or register each under its own bean name");
     }
     return entry.job;
+  }
+
+  /// Returns the default name, `application/bean.method`.
+  private static ScheduledName defaultName(String application, String bean, Method method) {
+    String unqualified = bean + "." + method.getName();
+    // Kotlin appends $MODULE to the name of an internal function.
+    int suffix = unqualified.indexOf('$', bean.length() + 2);
+    boolean mangled = suffix > 0 && KotlinDetector.isKotlinType(method.getDeclaringClass());
+    String declared = mangled ? unqualified.substring(0, suffix) : unqualified;
+    return new ScheduledName(application + "/" + declared, unqualified);
   }
 
   /// The name is required, because applications without one could not be told apart. Only one of
@@ -172,7 +187,7 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
         candidacies.add(entry.candidacy);
       }
     }
-    var _ = Candidacy.whenEnded(candidacies).thenRun(callback);
+    var _ = Candidacies.whenEnded(candidacies).thenRun(callback);
   }
 
   @Override

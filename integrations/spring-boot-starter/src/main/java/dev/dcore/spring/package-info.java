@@ -3,8 +3,8 @@
 /// on that bean. For scheduled methods, start with [dev.dcore.spring.OnOneInstance]. For job
 /// workers and topic subscribers, start with `Workers`.
 ///
-/// Invariant: this package uses only dcore's public API and the package
-/// `node.internal.assembly.options`. It never loads Actuator, Jackson or Spring Integration classes
+/// Invariant: this package uses only dcore's public API, and the internal packages for its options,
+/// metrics and schedules. It never loads Actuator, Jackson or Spring Integration classes
 /// unless they are on the application's class path.
 @NullMarked
 package dev.dcore.spring;
@@ -12,12 +12,6 @@ package dev.dcore.spring;
 import org.jspecify.annotations.NullMarked;
 
 // Design decisions
-//
-// A scheduled Spring method has a standing leader. With a lock for each run, three instances would
-// run a fixed-rate method three times as often. Holding that lock for a minimum time helps only as
-// far as the clocks agree. The leader also holds a shared lock in the election that instances
-// without an application name use. That excludes them, whereas winning that election would exclude
-// other applications too.
 //
 // A team's rights extend to the frameworks' keys. Moving those keys below the team's prefix would
 // need no new right, but instances with different tokens or releases would no longer exclude each

@@ -10,6 +10,10 @@ import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.internal.coordination.schedules.RunHistory;
+import dev.dcore.node.internal.coordination.schedules.Schedule;
+import dev.dcore.node.internal.coordination.schedules.ScheduledJob;
+import dev.dcore.node.internal.coordination.schedules.ScheduledName;
 import dev.dcore.spring.Apps.Beans;
 import java.time.Clock;
 import java.time.Duration;
@@ -256,7 +260,7 @@ class DeploymentsTest {
     "0 0 0 29 2 *, 2032-02-28T23:59:59.999Z, 2032-02-29T00:00:00Z"
   })
   void anEarlyOrLateCallBelongsToItsTick(String cron, Instant now, Instant tick) {
-    Schedule.Cron schedule = new Schedule.Cron(CronExpression.parse(cron), null);
+    Schedule.Cron schedule = new Schedule.Cron(CronExpression.parse(cron)::next, null);
     assertThat(schedule.tickOfCall(now, Clock.fixed(now, ZoneOffset.UTC))).isEqualTo(tick);
   }
 
@@ -275,9 +279,9 @@ class DeploymentsTest {
               return node;
             });
     ScheduledJob job = new ScheduledJob(name, history, scheduler::getClock);
-    Schedule hourly = new Schedule.Cron(CronExpression.parse("@hourly"), null);
-    var trigger = job.add(hourly, () -> note(scheduler.getClock()), scheduler::schedule);
-    trigger.start();
+    Schedule hourly = new Schedule.Cron(CronExpression.parse("@hourly")::next, null);
+    var trigger = job.add(hourly, (_, tick) -> runs.add(String.valueOf(tick)));
+    trigger.start(scheduler::schedule);
     var app = start(scheduler, Beans.NONE).context();
     assertThat(app.getBean(Elections.class).enter(name.election(), job::lead)).isPresent();
     scheduler.step();

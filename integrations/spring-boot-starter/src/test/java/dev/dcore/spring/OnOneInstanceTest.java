@@ -15,6 +15,8 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.context.Scheduler;
+import dev.dcore.node.internal.coordination.schedules.Candidacy;
 import dev.dcore.spring.Apps.Beans;
 import java.time.Instant;
 import java.util.List;
@@ -180,8 +182,9 @@ class OnOneInstanceTest {
             () -> {
               throw new DcoreException(ErrorCode.PERMISSION_DENIED, "the token may only read");
             },
-            _ -> {});
-    candidacy.start();
+            _ -> {},
+            Scheduler.SYSTEM);
+    Thread.startVirtualThread(candidacy::run);
     try {
       assertThat(log.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS))
           .contains("WARN", "the token may only read");

@@ -62,12 +62,12 @@ class SimulatedVersionsIT {
         "UnknownFields.carry(List.of(),",
         "the setting has lost its discount"),
     EACH_INSTANCE_HAS_ITS_OWN_ELECTION(
-        STARTER + "main/java/dev/dcore/spring/ScheduledName.java",
+        "node/src/main/java/dev/dcore/node/internal/coordination/schedules/ScheduledName.java",
         "store.election(election())",
         "store.election(election() + System.getenv(\"HOSTNAME\"))",
         "two instances lead"),
     NEW_LEADER_SKIPS_THE_TICK_THAT_WAS_DUE(
-        STARTER + "main/java/dev/dcore/spring/ScheduledJob.java",
+        "node/src/main/java/dev/dcore/node/internal/coordination/schedules/ScheduledJob.java",
         "historyReadInTerm = currentTerm;",
         "historyReadInTerm = currentTerm;"
             + " if (schedule instanceof Schedule.Cron) { pending = false; return; }",

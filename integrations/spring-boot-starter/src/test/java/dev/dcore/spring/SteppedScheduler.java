@@ -2,6 +2,7 @@ package dev.dcore.spring;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 
+import dev.dcore.node.internal.coordination.schedules.RunHistory;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

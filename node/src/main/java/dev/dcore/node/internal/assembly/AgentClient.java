@@ -19,6 +19,7 @@ import dev.dcore.node.MessageFailed;
 import dev.dcore.node.RateLimiter;
 import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
+import dev.dcore.node.ScheduledTask;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.WorkerGroup;
@@ -33,6 +34,7 @@ import dev.dcore.node.internal.coordination.configuration.GossipConfiguration;
 import dev.dcore.node.internal.coordination.configuration.StoredConfiguration;
 import dev.dcore.node.internal.coordination.resources.ResourcesApi;
 import dev.dcore.node.internal.coordination.resources.RoutedRequests;
+import dev.dcore.node.internal.coordination.schedules.ScheduleRunner;
 import dev.dcore.node.internal.crdt.SessionCrdts;
 import dev.dcore.node.internal.endpoints.Caller;
 import dev.dcore.node.internal.endpoints.Endpoint;
@@ -49,6 +51,7 @@ import dev.dcore.node.internal.remote.StoreAgents;
 import dev.dcore.node.internal.store.StoredMachine;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -139,6 +142,16 @@ public final class AgentClient extends DcoreClient {
   @Override
   public LinearizableStore locks() throws KvStoreFailed {
     return requireSharedStore("locks").sessions().locks();
+  }
+
+  @Override
+  public Subscription schedule(String name, String cron, ZoneId zone, ScheduledTask task) {
+    try {
+      var _ = requireSharedStore("schedules");
+    } catch (KvStoreFailed _) {
+      // No agent answers yet. The schedule's election checks again, and logs its failures.
+    }
+    return ScheduleRunner.open(this, session.stop, name, cron, zone, task);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.dcore.node.internal.coordination.catalogue.CatalogueFeature;
 import dev.dcore.node.internal.coordination.configuration.ConfigurationFeature;
 import dev.dcore.node.internal.coordination.limiter.LimiterFeature;
 import dev.dcore.node.internal.coordination.resources.ResourcesFeature;
+import dev.dcore.node.internal.coordination.schedules.SchedulesFeature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.internal.etcd.UpstreamReads;
@@ -143,6 +144,7 @@ final class Features implements Feature {
     configuration = add(new ConfigurationFeature(sessions, context.scheduler(), store::gossips));
     context.onFailure(this::endWaits);
     catalogue = add(CatalogueFeature.ofMember(context, sessions, store::gossips));
+    add(new SchedulesFeature(sessions, store, context.scheduler()));
     resources = add(new ResourcesFeature(context, store, messaging, members, sessions));
     applications =
         add(

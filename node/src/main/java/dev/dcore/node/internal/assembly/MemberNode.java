@@ -34,6 +34,7 @@ import dev.dcore.node.RateLimiter;
 import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
 import dev.dcore.node.Resources;
+import dev.dcore.node.ScheduledTask;
 import dev.dcore.node.Security;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
@@ -46,6 +47,7 @@ import dev.dcore.node.internal.context.Lifecycle;
 import dev.dcore.node.internal.context.NodeContext;
 import dev.dcore.node.internal.context.OrderlyStop;
 import dev.dcore.node.internal.coordination.resources.RoutedRequests;
+import dev.dcore.node.internal.coordination.schedules.ScheduleRunner;
 import dev.dcore.node.internal.etcd.EtcdService;
 import dev.dcore.node.internal.members.ObservedCluster;
 import dev.dcore.node.internal.store.StoreFeature;
@@ -53,6 +55,7 @@ import dev.dcore.node.internal.store.StoredMachine;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +157,12 @@ public final class MemberNode extends Node {
   @Override
   public LinearizableStore locks() {
     return features.coordination.sessions().locks();
+  }
+
+  @Override
+  public Subscription schedule(String name, String cron, ZoneId zone, ScheduledTask task) {
+    features.coordination.sessions().requireShared("schedules");
+    return ScheduleRunner.open(this, context.orderlyStop(), name, cron, zone, task);
   }
 
   @Override

@@ -217,7 +217,7 @@ public final class OrderlyStop {
     running.stream().filter(work -> threads.test(work.thread)).forEach(Work::cutShort);
   }
 
-  Scheduler scheduler() {
+  public Scheduler scheduler() {
     return scheduler;
   }
 

@@ -152,6 +152,13 @@ final class ProductRun {
     workloads.remove(workload);
   }
 
+  /// Adds a schedule to the workloads. Runs without it keep the seeds that mutants have recorded.
+  void addSchedule() {
+    if (!settings.swarm() || simulation.choices("product").choice("scheduled").chance(0.25)) {
+      workloads.put("ticks", new Ticks(runState));
+    }
+  }
+
   /// Restricts the operator to this procedure.
   void only(Procedure procedure) {
     allowedProcedures = List.of(procedure);

@@ -105,6 +105,9 @@ public final class ProductScenario {
                 World.current().preemptNodes();
               }
               run = new ProductRun(settings);
+              if (preempts) {
+                run.addSchedule();
+              }
               customize.accept(run);
               run.run();
             });

@@ -64,6 +64,7 @@ import dev.dcore.node.internal.coordination.catalogue.CatalogueFeature;
 import dev.dcore.node.internal.coordination.configuration.ConfigurationFeature;
 import dev.dcore.node.internal.coordination.limiter.LimiterFeature;
 import dev.dcore.node.internal.coordination.resources.ResourcesFeature;
+import dev.dcore.node.internal.coordination.schedules.SchedulesFeature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.internal.etcd.EtcdAccounts;
@@ -91,6 +92,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -264,6 +266,28 @@ final class Rows {
   Use lead() throws Exception {
     Grant grant = dcore.locks().election(name).lead(TIMEOUT);
     return new Use.Hold(grant::held, () -> witness().locks().election(name).leader().isPresent());
+  }
+
+  @Row(name = "run a schedule")
+  Use schedule() {
+    AtomicLong runs = new AtomicLong();
+    var _ = dcore.schedule(name, "*/2 * * * * *", ZoneOffset.UTC, _ -> runs.incrementAndGet());
+    return new Use.Background(
+        () -> {
+          long before = runs.get();
+          return soon(() -> runs.get() > before);
+        });
+  }
+
+  @Row(name = "list the schedules", covers = SchedulesFeature.class)
+  Use schedules() {
+    var _ = dcore.schedule(name, "@yearly", ZoneOffset.UTC, _ -> {});
+    return new Use.Query(
+        _ ->
+            eventually(
+                () ->
+                    http().get("/v1/schedules").list("schedules").stream()
+                        .anyMatch(it -> it.text("name").equals(name))));
   }
 
   @Row(name = "add to a new counter")

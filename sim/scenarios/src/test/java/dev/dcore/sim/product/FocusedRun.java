@@ -40,6 +40,10 @@ public final class FocusedRun {
             });
   }
 
+  public static RunResult ofSchedules(long seed, RunChoices log) {
+    return run(seed, log, runState -> List.of(new Ticks(runState)));
+  }
+
   public static RunResult ofTopics(long seed, RunChoices log) {
     return run(
         seed,

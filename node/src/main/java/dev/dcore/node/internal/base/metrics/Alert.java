@@ -134,6 +134,12 @@ public enum Alert {
       of(Metric.QUEUE_JOBS, "dead").above(0),
       "queues hold dead jobs ({value}), which have used up their attempts",
       "find them with `dcore queue list`, then run `dcore queue retry` or `dcore queue delete`"),
+  SCHEDULE_FAILED(
+      WARNING,
+      0,
+      of(Metric.SCHEDULES_FAILED).above(0),
+      "schedules have failed in their last run ({value})",
+      "find them with `dcore schedules`, and read the log of the instance that ran them"),
   STORE_STOPPED(
       CRITICAL,
       0,

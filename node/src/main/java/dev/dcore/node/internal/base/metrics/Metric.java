@@ -165,6 +165,7 @@ public enum Metric {
       "topic",
       "subscriber"),
   RESOURCES(GAUGE, "dcore.resources", "", "Resources that this agent owns."),
+  SCHEDULES_FAILED(GAUGE, "dcore.schedules.failed", "", "Schedules whose last run has failed."),
   DISK_SYNC(TIMER, "dcore.disk.sync", "", "Latency of disk syncs."),
   DISK_FREE(GAUGE, "dcore.disk.free", "bytes", "Free space on the data directory's file system."),
   DISK_SIZE(GAUGE, "dcore.disk.size", "bytes", "Size of the data directory's file system."),

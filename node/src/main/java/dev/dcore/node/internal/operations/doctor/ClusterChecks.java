@@ -10,6 +10,7 @@ import dev.dcore.node.internal.base.metrics.Alert;
 import dev.dcore.node.internal.base.metrics.Sample;
 import dev.dcore.node.internal.coordination.resources.ResourcesApi;
 import dev.dcore.node.internal.coordination.resources.ResourcesApi.ResourceInfo;
+import dev.dcore.node.internal.coordination.schedules.SchedulesApi;
 import dev.dcore.node.internal.diagnostics.Finding;
 import dev.dcore.node.internal.endpoints.Json;
 import dev.dcore.node.internal.endpoints.None;
@@ -112,6 +113,7 @@ public final class ClusterChecks {
     AlertChecks.versions(versions).ifPresent(remarks::add);
     checkResources(agent);
     checkQueues(agent);
+    checkSchedules(agent);
     return true;
   }
 
@@ -159,6 +161,20 @@ public final class ClusterChecks {
               "no member owns %s, such as %s (%s): `dcore resource explain NAME` says why"
                   .formatted(
                       Words.count(unowned.size(), "resource"), first.name(), first.reason())));
+    }
+  }
+
+  private void checkSchedules(Witness agent) {
+    try {
+      for (SchedulesApi.ScheduleInfo each : agent.call(SchedulesApi.LIST).schedules()) {
+        String problem = Json.shown(each).problem();
+        if (problem != null) {
+          remarks.add(Finding.note("schedules", problem));
+          explained.add(Alert.SCHEDULE_FAILED);
+        }
+      }
+    } catch (IOException _) {
+      // The cluster has no schedules, or no working store, which other checks report.
     }
   }
 

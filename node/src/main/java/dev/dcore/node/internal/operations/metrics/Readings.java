@@ -30,6 +30,7 @@ import dev.dcore.node.internal.base.Release;
 import dev.dcore.node.internal.base.metrics.Health;
 import dev.dcore.node.internal.base.metrics.Metric;
 import dev.dcore.node.internal.context.Feature;
+import dev.dcore.node.internal.coordination.schedules.SchedulesFeature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.members.aggregates.Results;
 import dev.dcore.node.internal.messaging.topics.TopicsFeature;
@@ -261,6 +262,11 @@ final class Readings {
         awaitTables(store.replicaOccupancy());
       } else if (feature instanceof TopicsFeature topics) {
         backlogs(awaitOrNull(topics.localBacklogs()));
+      } else if (feature instanceof SchedulesFeature schedules) {
+        Long failed = awaitOrNull(schedules.localFailures());
+        if (failed != null) {
+          add(Metric.SCHEDULES_FAILED, failed);
+        }
       }
     }
   }

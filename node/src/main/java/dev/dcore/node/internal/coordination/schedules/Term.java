@@ -1,12 +1,14 @@
-package dev.dcore.spring;
+package dev.dcore.node.internal.coordination.schedules;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.node.internal.context.Scheduler;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A period during which this application instance is the leader of an election. It also tracks the
 /// work that runs during that period. Thread-safe.
-final class Term {
+public final class Term {
   private final Grant grant;
 
   // The thread that is running work, or null if there is none. Guarded by `this`.
@@ -18,22 +20,22 @@ final class Term {
     this.grant = grant;
   }
 
-  long fencingToken() {
+  public long fencingToken() {
     return grant.fencingToken();
   }
 
   /// Whether this instance still holds the leadership. It may still do so after [#end].
-  boolean held() {
+  public boolean held() {
     return grant.held();
   }
 
   /// Whether new work may begin.
-  synchronized boolean isOpen() {
+  public synchronized boolean isOpen() {
     return !ended && grant.held();
   }
 
   /// Runs work on the calling thread, if the term is open. Only one thread may call it at a time.
-  void run(Runnable work) {
+  public void run(Runnable work) {
     synchronized (this) {
       if (!isOpen()) {
         return;
@@ -63,13 +65,13 @@ final class Term {
   }
 
   /// Prevents new work from starting.
-  synchronized void end() {
+  public synchronized void end() {
     ended = true;
     notifyAll();
   }
 
   /// Like [#end], but also interrupts any running work.
-  synchronized void abort() {
+  public synchronized void abort() {
     end();
     if (worker != null && !interrupted && !worker.equals(Thread.currentThread())) {
       interrupted = true;
@@ -79,12 +81,21 @@ final class Term {
 
   /// Waits until the term has ended and its work has returned. The wait is uninterruptible, because
   /// the caller then releases the leadership, which must not happen while work is running.
-  void awaitEnd() {
+  public void awaitEnd() {
     await(() -> ended && worker == null);
   }
 
+  /// Waits until the term is no longer open, but at most for the given time.
+  void awaitClose(Scheduler scheduler, Duration time) {
+    try {
+      boolean _ = scheduler.await(this, time.toNanos(), () -> !isOpen());
+    } catch (InterruptedException _) {
+      // The interrupt was meant for work that ran earlier on this thread.
+    }
+  }
+
   /// Waits until the term has ended, and returns true if work is still running at that point.
-  synchronized boolean awaitOverrun() {
+  public synchronized boolean awaitOverrun() {
     await(() -> ended);
     return worker != null;
   }

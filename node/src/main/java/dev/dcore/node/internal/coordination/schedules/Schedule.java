@@ -1,4 +1,4 @@
-package dev.dcore.spring;
+package dev.dcore.node.internal.coordination.schedules;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -6,14 +6,20 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.support.CronExpression;
 
-/// The schedule of one `@Scheduled` annotation. A "tick" is a time that a cron expression matches.
-sealed interface Schedule {
+/// Says when a task runs. A "tick" is a time that a cron expression matches.
+public sealed interface Schedule {
+  /// A parsed cron expression. Spring's methods keep Spring's own dialect.
+  @FunctionalInterface
+  interface Ticks {
+    /// Returns the first tick after the given time, or null if there is none.
+    @Nullable ZonedDateTime next(ZonedDateTime after);
+  }
+
   /// A cron schedule.
   ///
   /// @param zone null for the time zone of the scheduler's clock
-  record Cron(CronExpression expression, @Nullable ZoneId zone) implements Schedule {
+  record Cron(Ticks expression, @Nullable ZoneId zone) implements Schedule {
     /// The scheduler waits on the monotonic clock, so it calls the method early if the wall clock
     /// is set back. Such a call is attributed to the upcoming tick if it is early by at most `1 /
     /// EARLY_FRACTION` of the interval between ticks.
@@ -35,7 +41,7 @@ sealed interface Schedule {
     /// early: no tick has passed since `planned`, and the next tick is very close.
     ///
     /// @param planned the time at which the scheduler queued this call
-    Instant tickOfCall(Instant planned, Clock clock) {
+    public Instant tickOfCall(Instant planned, Clock clock) {
       ZonedDateTime now = local(clock.instant(), clock);
       Instant last = latest(now);
       ZonedDateTime next = expression.next(now);
@@ -62,7 +68,7 @@ sealed interface Schedule {
 
     /// Returns the latest tick up to `now`, or null. A cron expression can only search forward, so
     /// the search starts in the past, twice as far back with each attempt.
-    private @Nullable Instant latest(ZonedDateTime now) {
+    @Nullable Instant latest(ZonedDateTime now) {
       Instant last = null;
       for (long lookbackSeconds = 1;
           last == null && lookbackSeconds < INTERVAL_MAX.toSeconds();

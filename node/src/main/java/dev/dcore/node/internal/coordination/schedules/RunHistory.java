@@ -1,4 +1,4 @@
-package dev.dcore.spring;
+package dev.dcore.node.internal.coordination.schedules;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the run history of one [OnOneInstance] method in the key-value store, so that a new
-/// leader can resume the method's schedule. A *tick* is a time that a cron expression matches.
+/// Stores the run history of one schedule in the key-value store, so that a new
+/// leader can resume it. A *tick* is a time that a cron expression matches.
 ///
-/// Each method has two keys:
+/// Each schedule has two keys:
 ///
 /// ```text
 /// dcore/scheduled/NAME        the latest tick whose run has started, such as 2026-01-01T03:00:00Z
@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// STATE is `running`, `succeeded` or `failed`. While a run is in progress, ENDED equals BEGAN.
 /// Before the first run, STATE is `none` and BEGAN is the time at which the first leader was
-/// elected. The command `dcore schedules` displays this record. A value that cannot be parsed is
+/// elected. [SchedulesFeature] reports this record. A value that cannot be parsed is
 /// treated as absent.
 ///
 /// ## Instances without an application name
 ///
-/// NAME normally starts with the application's name. An instance without one stores its tick under
+/// The NAME of a Spring method normally starts with the application's name. An instance without one stores its tick under
 /// an [unqualified name][ScheduledName]. This class copies each tick to that key, so that such an
 /// instance does not run the tick again. It also skips any tick that such an instance has run.
 ///
@@ -44,14 +44,15 @@ import org.slf4j.LoggerFactory;
 /// actually ran under the unqualified name.
 ///
 /// Nothing is copied if the access token has no permission for the unqualified name.
-final class RunHistory {
+public final class RunHistory {
   private static final Logger LOG = LoggerFactory.getLogger(RunHistory.class);
 
   /// How far the stored tick may be ahead of the tick being claimed. A larger gap means that a
   /// clock was wrong, and causes a warning.
-  private static final Duration SKEW_MAX = Duration.ofMinutes(1);
+  static final Duration SKEW_MAX = Duration.ofMinutes(1);
 
-  private static final String TICK = "dcore/scheduled/";
+  static final String RUN = "dcore/scheduled-run/";
+  static final String TICK = "dcore/scheduled/";
   private static final String NONE = "none";
 
   /// The time that means "no tick" or "no run".
@@ -78,8 +79,8 @@ final class RunHistory {
     T apply(TextTransaction keys, boolean copying) throws DcoreException, InterruptedException;
   }
 
-  RunHistory(ScheduledName name, Supplier<Dcore> dcore) {
-    this.runKey = "dcore/scheduled-run/" + name.text();
+  public RunHistory(ScheduledName name, Supplier<Dcore> dcore) {
+    this.runKey = RUN + name.text();
     this.tickKey = TICK + name.text();
     this.unqualifiedKey = TICK + name.unqualified();
     this.copyKey = "dcore/scheduled-copy/" + name.unqualified();
@@ -87,7 +88,7 @@ final class RunHistory {
     this.copyingEnabled = name.isQualified();
   }
 
-  /// Reads the history, and writes an initial record if the method has none.
+  /// Reads the history, and writes an initial record if the schedule has none.
   Snapshot open(Instant now, long fencingToken) throws DcoreException, InterruptedException {
     String initialRecord = line(NONE, now, now, fencingToken);
     return transact(
@@ -114,7 +115,7 @@ final class RunHistory {
   ///
   /// It is safe to retry with the same arguments if the outcome is unknown, because the retry
   /// recognizes the record of the first attempt.
-  boolean claim(Instant tick, Instant began, long fencingToken)
+  public boolean claim(Instant tick, Instant began, long fencingToken)
       throws DcoreException, InterruptedException {
     String run = running(began, fencingToken);
     Optional<Instant> conflictingTick =
@@ -201,7 +202,7 @@ final class RunHistory {
   }
 
   /// Parses the word at the given index as a time. Returns `NEVER` if it is missing or malformed.
-  private static Instant parseTime(String line, int index) {
+  static Instant parseTime(String line, int index) {
     String[] words = line.strip().split(" ", -1);
     try {
       return index < words.length ? Instant.parse(words[index]) : NEVER;
@@ -210,7 +211,7 @@ final class RunHistory {
     }
   }
 
-  static Instant later(Instant first, Instant second) {
+  public static Instant later(Instant first, Instant second) {
     return first.isAfter(second) ? first : second;
   }
 }

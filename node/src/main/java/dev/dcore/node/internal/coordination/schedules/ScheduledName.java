@@ -1,4 +1,4 @@
-package dev.dcore.spring;
+package dev.dcore.node.internal.coordination.schedules;
 
 import dev.dcore.io.coordinators.Election;
 import dev.dcore.io.coordinators.Grant;
@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.KotlinDetector;
 
-/// The name of the election that decides which application instance runs an [OnOneInstance] method.
+/// The name of the election that decides which instance runs a schedule. A name that a user has
+/// chosen is both `text` and `unqualified`.
 ///
-/// The default name is `application/bean.method`. An instance without an application name, which a
+/// The default name of a Spring method is `application/bean.method`. An instance without an application name, which a
 /// rolling upgrade may meet, uses the *unqualified* name `bean.method`. The two kinds of instance
 /// therefore join different elections, and both winners could run the method at once.
 ///
@@ -31,35 +31,25 @@ import org.springframework.core.KotlinDetector;
 ///
 /// @param text the full name
 /// @param unqualified the method's name in an application that has none
-record ScheduledName(String text, String unqualified) {
+public record ScheduledName(String text, String unqualified) {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledName.class);
 
-  private static final String ELECTION = "scheduled/";
+  static final String ELECTION = "scheduled/";
 
-  ScheduledName {
-    Elections.requireName(ELECTION + text);
-    Elections.requireName(ELECTION + unqualified);
-  }
-
-  /// Returns the default name, `application/bean.method`.
-  static ScheduledName byDefault(String application, String bean, Method method) {
-    String unqualified = bean + "." + method.getName();
-    // Kotlin appends $MODULE to the name of an internal function.
-    int suffix = unqualified.indexOf('$', bean.length() + 2);
-    boolean mangled = suffix > 0 && KotlinDetector.isKotlinType(method.getDeclaringClass());
-    String declared = mangled ? unqualified.substring(0, suffix) : unqualified;
-    return new ScheduledName(application + "/" + declared, unqualified);
+  public ScheduledName {
+    Candidacy.requireName(ELECTION + text);
+    Candidacy.requireName(ELECTION + unqualified);
   }
 
   boolean isQualified() {
     return !text.equals(unqualified);
   }
 
-  String election() {
+  public String election() {
     return ELECTION + text;
   }
 
-  Election electionIn(LinearizableStore store) {
+  public Election electionIn(LinearizableStore store) {
     Election mainElection = store.election(election());
     if (!isQualified()) {
       return mainElection;

@@ -1,6 +1,6 @@
-package dev.dcore.spring;
+package dev.dcore.node.internal.coordination.schedules;
 
-import static dev.dcore.spring.RunHistory.NEVER;
+import static dev.dcore.node.internal.coordination.schedules.RunHistory.NEVER;
 
 import dev.dcore.kernel.errors.DcoreException;
 import java.time.Clock;
@@ -16,20 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Decides when one [OnOneInstance] method runs. Thread-safe.
+/// Decides when one scheduled task runs. Thread-safe.
 ///
 /// Each call from Spring's scheduler requests a run. The request has to wait if this instance is
-/// not the leader, if the method is already running, or if its period has not elapsed since the
+/// not the leader, if the task is already running, or if its period has not elapsed since the
 /// last run. Once the run can start, an [Alarm] makes the scheduler call again. Several waiting
-/// requests of one schedule result in a single run.
+/// requests of one schedule result in a single run. Without Spring, [ScheduleRunner] makes the
+/// requests and [polls][Trigger#poll].
 ///
 /// A "tick" is a time that a cron expression matches. The leader claims each tick in the store
-/// before it runs the method, so that no tick runs twice. A [Term] is one period in which this
+/// before it runs the task, so that no tick runs twice. A [Term] is one period in which this
 /// instance is the leader. It is "open" as long as new work may start.
 ///
-/// Invariant: the method runs only on its scheduler, only during an open term, and never
+/// Invariant: the task runs only on its scheduler, only during an open term, and never
 /// concurrently with itself.
-final class ScheduledJob {
+public final class ScheduledJob {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledJob.class);
 
   /// The retry delay after a store failure: about as long as a leader election.
@@ -39,13 +40,22 @@ final class ScheduledJob {
   /// because recording a run costs two durable writes.
   private static final Duration RECORD_INTERVAL = Duration.ofSeconds(1);
 
-  /// Schedules a one-time task on the method's scheduler.
+  /// Schedules a one-time call on the task's scheduler.
   @FunctionalInterface
-  interface Alarm {
+  public interface Alarm {
     Future<?> set(Runnable work, Instant at);
   }
 
-  /// One run of the method. If writing it to the history fails, the retry uses the same values.
+  /// The code to run.
+  @FunctionalInterface
+  public interface Task {
+    /// Returns whether the run has succeeded. An exception also counts as a failure.
+    ///
+    /// @param tick null if the schedule is not a cron expression
+    boolean run(Term term, @Nullable Instant tick);
+  }
+
+  /// One run of the task. If writing it to the history fails, the retry uses the same values.
   ///
   /// @param tick the tick that the run is for, or null if the schedule is not a cron expression
   /// @param token the leader's fencing token
@@ -55,7 +65,7 @@ final class ScheduledJob {
   private final RunHistory history;
   private final Supplier<Clock> clock;
 
-  // One trigger for each `@Scheduled` annotation of the method. The list and the triggers' fields
+  // One trigger for each schedule of the task. The list and the triggers' fields
   // are guarded by this job's monitor.
   private final List<Trigger> triggers = new ArrayList<>();
   private @Nullable Term term;
@@ -67,25 +77,25 @@ final class ScheduledJob {
   private Instant lastRecordedStart = NEVER;
   private boolean warned;
 
-  ScheduledJob(ScheduledName name, RunHistory history, Supplier<Clock> clock) {
+  public ScheduledJob(ScheduledName name, RunHistory history, Supplier<Clock> clock) {
     this.name = name;
     this.history = history;
     this.clock = clock;
   }
 
-  ScheduledName name() {
+  public ScheduledName name() {
     return name;
   }
 
-  /// Adds one of the method's schedules.
-  synchronized Trigger add(Schedule schedule, Runnable method, Alarm alarm) {
-    Trigger trigger = new Trigger(schedule, method, alarm);
+  /// Adds one of the task's schedules.
+  public synchronized Trigger add(Schedule schedule, Task task) {
+    Trigger trigger = new Trigger(schedule, task);
     triggers.add(trigger);
     return trigger;
   }
 
-  /// Lets the method run during a term that this instance has just won. Blocks until the term ends.
-  void lead(Term newTerm) {
+  /// Lets the task run during a term that this instance has just won. Blocks until the term ends.
+  public void lead(Term newTerm) {
     synchronized (this) {
       term = newTerm;
       triggers.forEach(each -> each.due = NEVER);
@@ -114,11 +124,13 @@ final class ScheduledJob {
     warned = true;
   }
 
-  /// The state of one schedule of the method.
-  final class Trigger {
+  /// The state of one schedule of the task.
+  public final class Trigger {
     private final Schedule schedule;
-    private final Runnable method;
-    private final Alarm alarm;
+    private final Task task;
+
+    /// Null until the scheduler is ready.
+    private @Nullable Alarm alarm;
 
     /// The time at which the scheduler queued its next call. Null until the scheduler is ready.
     private @Nullable Instant plannedAt;
@@ -142,22 +154,22 @@ final class ScheduledJob {
     private @Nullable Future<?> pendingAlarm;
     private Instant alarmTime = NEVER;
 
-    private Trigger(Schedule schedule, Runnable method, Alarm alarm) {
+    private Trigger(Schedule schedule, Task task) {
       this.schedule = schedule;
-      this.method = method;
-      this.alarm = alarm;
+      this.task = task;
     }
 
-    /// Called when the scheduler is ready to accept tasks.
-    void start() {
+    /// Called when the scheduler is ready to accept calls.
+    public void start(Alarm ready) {
       synchronized (ScheduledJob.this) {
+        alarm = ready;
         plannedAt = plannedAt == null ? now() : plannedAt;
         arm();
       }
     }
 
-    /// Handles a regular call from the scheduler. Exceptions from the method are propagated.
-    void onCall() {
+    /// Handles a regular call from the scheduler. Exceptions from the task are propagated.
+    public void onCall() {
       synchronized (ScheduledJob.this) {
         request(
             schedule instanceof Schedule.Cron cron
@@ -171,6 +183,19 @@ final class ScheduledJob {
           plannedAt = RunHistory.later(now(), tick);
         }
       }
+    }
+
+    /// Runs whatever is due. A caller without an [Alarm] calls this repeatedly during its term.
+    ///
+    /// @param newTick the latest tick, if one has passed since the last call
+    void poll(Term currentTerm, @Nullable Instant newTick) {
+      synchronized (ScheduledJob.this) {
+        term = currentTerm;
+        if (newTick != null) {
+          request(newTick);
+        }
+      }
+      work();
     }
 
     private void request(Instant forTick) {
@@ -223,9 +248,7 @@ final class ScheduledJob {
       }
       boolean succeeded = false;
       try {
-        new ScheduledRun(currentTerm.fencingToken(), currentTerm::held, run.tick())
-            .execute(method::run);
-        succeeded = true;
+        succeeded = task.run(currentTerm, run.tick());
       } finally {
         end(run, currentTerm, succeeded);
       }
@@ -312,7 +335,7 @@ final class ScheduledJob {
     }
 
     /// Records the start of a periodic run. A failure is only logged, because mutual exclusion does
-    /// not depend on the record. So the method runs even if the store is full.
+    /// not depend on the record. So the task runs even if the store is full.
     private void record(Run run) throws InterruptedException {
       if (Duration.between(lastRecordedStart, run.began()).abs().compareTo(RECORD_INTERVAL) >= 0) {
         lastRecordedStart = run.began();
@@ -347,7 +370,7 @@ final class ScheduledJob {
     /// Sets the alarm if there is work to do. A running trigger calls this again when it finishes.
     private void arm() {
       Term currentTerm = term;
-      if (busy || plannedAt == null || currentTerm == null || !currentTerm.isOpen()) {
+      if (busy || alarm == null || currentTerm == null || !currentTerm.isOpen()) {
         return;
       }
       if (!pending && currentTerm.equals(historyReadInTerm)) {

@@ -1,4 +1,4 @@
-package dev.dcore.spring;
+package dev.dcore.node.internal.coordination.schedules;
 
 import dev.dcore.io.coordinators.Election;
 import dev.dcore.io.coordinators.Grant;
@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.base.limits.BackoffPolicy;
 import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.internal.context.Scheduler;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
@@ -18,13 +19,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.springframework.context.support.AbstractApplicationContext;
 
 /// Runs this application instance as a candidate in one leader election, until [#resign] is called.
 /// It campaigns on a dedicated thread, and calls a callback at the start of each [Term], or period
 /// of leadership. Leadership is released only after the application's work for that term has
 /// finished. Thread-safe.
-final class Candidacy {
+public final class Candidacy {
   private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 
   /// The backoff after a failed campaign. Its maximum is about the duration of a Raft election.
@@ -36,25 +36,20 @@ final class Candidacy {
   private static final BackoffPolicy FORBIDDEN_BACKOFF =
       new BackoffPolicy(Duration.ofSeconds(1).toNanos(), Duration.ofMinutes(1).toNanos());
 
-  /// The methods that block until a shutdown in progress is complete; see [#isStopping].
-  private static final List<String> SHUTDOWN_METHODS =
-      List.of("java.lang.Runtime.exit", AbstractApplicationContext.class.getName() + ".close");
-
-  /// How often to check, during a shutdown, whether the application's code is blocked in one of the
-  /// `SHUTDOWN_METHODS`.
-  private static final Duration STOP_POLL = Duration.ofMillis(200);
+  /// Maximum length of an election's name.
+  static final int NAME_LENGTH_MAX = 200;
 
   /// Looks up the election. If this instance is a client of the cluster and not a member, the
   /// lookup is a remote call.
   @FunctionalInterface
-  interface Lookup {
+  public interface Lookup {
     Election election() throws DcoreException;
   }
 
   private final String name;
   private final Lookup lookup;
   private final Consumer<Term> onElected;
-  private final Thread thread;
+  private final Scheduler scheduler;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /// Whether a failure has been logged since the last term. Confined to the candidacy's thread.
@@ -65,32 +60,41 @@ final class Candidacy {
 
   // The current term, or null if this instance is not the leader. Guarded by `this`.
   private @Nullable Term term;
+  private @Nullable Thread thread;
   private boolean resigned;
 
   /// Creates a candidacy without starting it.
   ///
   /// @param onElected the callback to run on the candidacy's thread at the start of each term
-  Candidacy(String name, Lookup lookup, Consumer<Term> onElected) {
+  public Candidacy(String name, Lookup lookup, Consumer<Term> onElected, Scheduler scheduler) {
     this.name = name;
     this.lookup = lookup;
     this.onElected = onElected;
-    // Use a platform thread, because the application's code runs on it. A long computation on a
-    // virtual thread would occupy a shared carrier thread.
-    this.thread = Thread.ofPlatform().daemon().name("dcore-" + name).unstarted(this::run);
+    this.scheduler = scheduler;
   }
 
-  void start() {
-    thread.start();
+  /// Validates an election's name without asking the store, because a client may not be able to
+  /// reach the store at startup.
+  public static String requireName(String name) {
+    if (name.isBlank() || name.length() > NAME_LENGTH_MAX) {
+      throw new IllegalArgumentException(
+          "the election \"" + name + "\" must have 1 to " + NAME_LENGTH_MAX + " characters");
+    }
+    return name;
   }
 
-  private void run() {
+  /// Campaigns until [#resign] is called. Call it once, on a thread of its own.
+  public void run() {
+    synchronized (this) {
+      thread = Thread.currentThread();
+    }
     try {
       for (int retries = 0; !hasResigned(); ) {
         if (campaignOnce()) {
           retries = 0;
         } else {
           BackoffPolicy backoff = forbidden ? FORBIDDEN_BACKOFF : BACKOFF;
-          Thread.sleep(Duration.ofNanos(backoff.pauseNanos(retries++, System.nanoTime())));
+          scheduler.sleep(Duration.ofNanos(backoff.pauseNanos(retries++, scheduler.nanoTime())));
         }
       }
     } catch (InterruptedException _) {
@@ -165,18 +169,22 @@ final class Candidacy {
     return resigned;
   }
 
+  public String name() {
+    return name;
+  }
+
   /// Withdraws from the election. A leader hands over once its running work has returned.
-  synchronized void resign() {
+  public synchronized void resign() {
     resigned = true;
-    if (term == null) {
-      thread.interrupt();
-    } else {
+    if (term != null) {
       term.end();
+    } else if (thread != null) {
+      thread.interrupt();
     }
   }
 
   /// Resigns like [#resign], and also interrupts any work that is running.
-  synchronized void abort() {
+  public synchronized void abort() {
     resign();
     if (term != null) {
       term.abort();
@@ -185,55 +193,18 @@ final class Candidacy {
 
   /// Returns a future that completes when the candidacy has resigned and no longer holds the
   /// leadership.
-  CompletableFuture<Void> ended() {
+  public CompletableFuture<Void> ended() {
     return ended;
   }
 
   /// Returns whether the application is running work as the leader.
-  synchronized boolean isWorking() {
+  public synchronized boolean isWorking() {
     return term != null && term.worker() != null;
   }
 
-  /// Returns a future that completes when all the candidacies have ended.
-  ///
-  /// A leader's work may itself shut the application down, for example by calling `System.exit`.
-  /// That call blocks until the shutdown completes. To avoid a deadlock, the future does not wait
-  /// for such a candidacy.
-  static CompletableFuture<Void> whenEnded(Collection<Candidacy> candidacies) {
-    Thread caller = Thread.currentThread();
-    return CompletableFuture.allOf(
-        candidacies.stream()
-            .map(each -> each.whenEnded(caller))
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  private CompletableFuture<Void> whenEnded(Thread caller) {
-    CompletableFuture<Void> done = ended.copy();
-    Runnable watch =
-        () -> {
-          try {
-            while (!thread.join(STOP_POLL) && !isStopping(caller)) {}
-            done.complete(null);
-          } catch (InterruptedException e) {
-            done.completeExceptionally(e);
-          }
-        };
-    Thread.ofVirtual().name("dcore-stop-" + name).start(watch);
-    return done;
-  }
-
-  /// Whether the application's code is waiting for a shutdown in progress. Neither Spring nor the
-  /// JVM reports that, so this inspects the thread's stack.
-  private boolean isStopping(Thread caller) {
-    Thread worker = applicationThread();
-    return worker.equals(caller)
-        || Stream.of(worker.getStackTrace())
-            .anyMatch(
-                call ->
-                    SHUTDOWN_METHODS.contains(call.getClassName() + "." + call.getMethodName()));
-  }
-
-  private synchronized Thread applicationThread() {
-    return Objects.requireNonNullElse(term == null ? null : term.worker(), thread);
+  /// Returns the thread that runs the application's code now, or null if [#run] has not begun.
+  public synchronized @Nullable Thread applicationThread() {
+    Thread worker = term == null ? null : term.worker();
+    return worker == null ? thread : worker;
   }
 }
