@@ -4,7 +4,6 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -205,7 +204,7 @@ class CoordinationCommandsTest {
       ByteArrayOutputStream metrics = new ByteArrayOutputStream();
       AdminClient.of(agent.facts(), home).copy("/metrics", metrics);
       var samples = Sample.parse(metrics.toString(StandardCharsets.UTF_8));
-      assertEquals(1, Alert.SCHEDULE_FAILED.worst(samples).orElseThrow().value());
+      assertEquals(1, Alert.SCHEDULE_FAILED.worst(samples).orElseThrow());
     } finally {
       run("kv", "delete", "--prefix", "dcore/scheduled-run/");
     }

@@ -147,16 +147,18 @@ public interface Dcore extends AutoCloseable {
   ///
   /// - A tick starts at most once, whatever the programs' clocks say. It is not repeated if the
   ///   task throws or its program dies, and the schedule continues with the next tick.
-  /// - Of the ticks that pass during an outage or an earlier run, the latest runs as soon as it can.
+  /// - Of the ticks that pass during an outage or an earlier run, the latest runs as soon as it
+  ///   can.
   /// - The task writes as [a lock's holder][dev.dcore.io.coordinators.Grant]. If its program loses
   ///   the schedule, the task is interrupted and its writes to the store fail.
   ///
   /// @param name 1 to 190 characters
-  /// @param cron the five fields of Unix cron, such as `0 3 * * *`; six fields, which begin with the
-  ///   second; or a macro such as `@daily`
+  /// @param cron the five fields of Unix cron, such as `0 3 * * *`; six fields, which begin with
+  ///   the second; or a macro such as `@daily`
   /// @param zone the time zone of the expression. A time of day runs once even on a day when the
   ///   clocks skip or repeat it
-  /// @return a subscription. Closing it hands the schedule over once a tick that this program has claimed has run
+  /// @return a subscription. Closing it hands the schedule over once a tick that this program has
+  ///   claimed has run
   /// @throws IllegalArgumentException if the name or the expression is invalid
   /// @throws IllegalStateException if the cluster coordinates through gossip alone
   default Subscription schedule(String name, String cron, ZoneId zone, ScheduledTask task) {

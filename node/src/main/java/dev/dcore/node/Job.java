@@ -64,8 +64,8 @@ public abstract class Job<T> {
 
   /// Like [#ackIn], but also enqueues a successor job, which inherits this job's deduplication ID
   /// and maximum number of attempts. Use this method for work that proceeds in steps, and
-  /// [Dcore#schedule] for work that recurs at fixed times. A plain `put` would not
-  /// work, because the queue treats the ID of a completed job as a duplicate.
+  /// [Dcore#schedule] for work that recurs at fixed times. A plain `put` would not work, because
+  /// the queue treats the ID of a completed job as a duplicate.
   ///
   /// The successor also inherits this job's key, and runs before the key's other jobs. It keeps
   /// those fields of this job that the program's class lacks.

@@ -3,21 +3,10 @@ package dev.dcore.cli.coordination;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.io.coordinators.Contender;
-import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.kernel.internal.base.Bytes;
-import dev.dcore.kernel.store.KvItem;
 import dev.dcore.node.internal.coordination.schedules.SchedulesApi;
 import dev.dcore.node.internal.coordination.schedules.SchedulesApi.ScheduleInfo;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /// `dcore schedules`.

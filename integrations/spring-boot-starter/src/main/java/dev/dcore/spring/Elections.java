@@ -99,7 +99,8 @@ final class Elections implements AutoCloseable {
           "The election of " + name + " needs a store that the members share, with consensus",
           "set dcore.expect, or dcore.coordinator to etcd or zookeeper");
     }
-    Candidacy candidacy = new Candidacy(name, () -> election.apply(session()), onElected, Scheduler.SYSTEM);
+    Candidacy candidacy =
+        new Candidacy(name, () -> election.apply(session()), onElected, Scheduler.SYSTEM);
     candidacies.add(candidacy);
     var _ = candidacy.ended().thenRun(() -> candidacies.remove(candidacy));
     // Use a platform thread, because the application's code runs on it. A long computation on a

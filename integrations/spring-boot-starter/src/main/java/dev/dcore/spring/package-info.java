@@ -4,8 +4,8 @@
 /// workers and topic subscribers, start with `Workers`.
 ///
 /// Invariant: this package uses only dcore's public API, and the internal packages for its options,
-/// metrics and schedules. It never loads Actuator, Jackson or Spring Integration classes
-/// unless they are on the application's class path.
+/// metrics and schedules. It never loads Actuator, Jackson or Spring Integration classes unless
+/// they are on the application's class path.
 @NullMarked
 package dev.dcore.spring;
 

@@ -3,6 +3,7 @@ package dev.dcore.sim.product;
 import static dev.dcore.sim.product.FeatureWorkload.check;
 
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationRun;
 import dev.dcore.sim.program.Simulated;
@@ -55,7 +56,10 @@ final class Ticks implements FeatureWorkload {
     Duration time = load.chooseSlowWork() ? load.millis(8_000, 14_000) : load.millis(0, 2_000);
     try {
       exclusion.begin(load.incarnation).work(time, load::isFaultStage);
-    } catch (InterruptedException _) {
+    } catch (InterruptedException e) {
+      if (load.node().phase() != Phase.UP) {
+        throw e;
+      }
       // Carry on as a careless task would, whose write only the store can refuse.
       Thread.sleep(load.millis(0, 15_000));
     }

@@ -25,11 +25,7 @@ class ScheduleMutantsTest extends ScenarioMutantsTest {
               "    ended = true; Thread.startVirtualThread(grant::close);",
               1),
           new Mutant(
-              "does-not-fence-a-scheduled-task",
-              SCHEDULES + "Term.java",
-              "grant.own();",
-              "",
-              1),
+              "does-not-fence-a-scheduled-task", SCHEDULES + "Term.java", "grant.own();", "", 1),
           new Mutant(
               "ends-a-schedule-after-a-failure",
               SCHEDULES + "ScheduleRunner.java",

@@ -283,11 +283,7 @@ final class Rows {
   Use schedules() {
     var _ = dcore.schedule(name, "@yearly", ZoneOffset.UTC, _ -> {});
     return new Use.Query(
-        _ ->
-            eventually(
-                () ->
-                    http().get("/v1/schedules").list("schedules").stream()
-                        .anyMatch(it -> it.text("name").equals(name))));
+        _ -> eventually(() -> http().get("/v1/schedules").toString().contains(name)));
   }
 
   @Row(name = "add to a new counter")

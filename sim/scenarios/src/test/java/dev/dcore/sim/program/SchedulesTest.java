@@ -201,7 +201,8 @@ final class SchedulesTest {
           };
       schedule(
           node,
-          tick -> refusal.complete(assertThrows(DcoreException.class, () -> deposed.run(tick)).code()));
+          tick ->
+              refusal.complete(assertThrows(DcoreException.class, () -> deposed.run(tick)).code()));
       assertEquals(ErrorCode.LOCK_LOST, refusal.get());
       assertEquals(Optional.empty(), node.keyValues().get("report"));
     }

@@ -29,12 +29,27 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
   /// Unix cron, preceded by the second.
   private static final CronDefinition FIELDS =
       CronDefinitionBuilder.defineCron()
-          .withSeconds().withStrictRange().and()
-          .withMinutes().withStrictRange().and()
-          .withHours().withStrictRange().and()
-          .withDayOfMonth().withStrictRange().and()
-          .withMonth().withStrictRange().and()
-          .withDayOfWeek().withValidRange(0, 7).withMondayDoWValue(1).withIntMapping(7, 0).withStrictRange().and()
+          .withSeconds()
+          .withStrictRange()
+          .and()
+          .withMinutes()
+          .withStrictRange()
+          .and()
+          .withHours()
+          .withStrictRange()
+          .and()
+          .withDayOfMonth()
+          .withStrictRange()
+          .and()
+          .withMonth()
+          .withStrictRange()
+          .and()
+          .withDayOfWeek()
+          .withValidRange(0, 7)
+          .withMondayDoWValue(1)
+          .withIntMapping(7, 0)
+          .withStrictRange()
+          .and()
           .instance();
 
   private static final List<String> FIELD_NAMES =
@@ -79,7 +94,9 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
   }
 
   private static ExecutionTime times(List<String> fields) {
-    return ExecutionTime.forCron(new CronParser(FIELDS).parse(String.join(" ", fields)));
+    // The library reads SUN as 7, at which no range can begin.
+    String expression = String.join(" ", fields).replaceAll("(?i)(?<=[ ,])SUN-(?=\\S+$)", "0-");
+    return ExecutionTime.forCron(new CronParser(FIELDS).parse(expression));
   }
 
   private static String expand(String text) {
@@ -94,7 +111,8 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
   }
 
   private static IllegalArgumentException invalid(String text, String reason) {
-    return new IllegalArgumentException("the cron expression \"" + text + "\" is invalid: " + reason);
+    return new IllegalArgumentException(
+        "the cron expression \"" + text + "\" is invalid: " + reason);
   }
 
   @Override
@@ -128,7 +146,8 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
       return null;
     }
     ZoneOffsetTransition change = rules.getTransition(match);
-    return (change != null && change.isGap() ? change.getDateTimeAfter() : match).atZone(after.getZone());
+    return (change != null && change.isGap() ? change.getDateTimeAfter() : match)
+        .atZone(after.getZone());
   }
 
   private @Nullable LocalDateTime nextLocal(LocalDateTime after) {

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the run history of one schedule in the key-value store, so that a new
-/// leader can resume it. A *tick* is a time that a cron expression matches.
+/// Stores the run history of one schedule in the key-value store, so that a new leader can resume
+/// it. A *tick* is a time that a cron expression matches.
 ///
 /// Each schedule has two keys:
 ///
@@ -24,14 +24,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// STATE is `running`, `succeeded` or `failed`. While a run is in progress, ENDED equals BEGAN.
 /// Before the first run, STATE is `none` and BEGAN is the time at which the first leader was
-/// elected. [SchedulesFeature] reports this record. A value that cannot be parsed is
-/// treated as absent.
+/// elected. [SchedulesFeature] reports this record. A value that cannot be parsed is treated as
+/// absent.
 ///
 /// ## Instances without an application name
 ///
-/// The NAME of a Spring method normally starts with the application's name. An instance without one stores its tick under
-/// an [unqualified name][ScheduledName]. This class copies each tick to that key, so that such an
-/// instance does not run the tick again. It also skips any tick that such an instance has run.
+/// The NAME of a Spring method normally starts with the application's name. An instance without one
+/// stores its tick under an [unqualified name][ScheduledName]. This class copies each tick to that
+/// key, so that such an instance does not run the tick again. It also skips any tick that such an
+/// instance has run.
 ///
 /// Several applications can have the same unqualified name, and must not mistake each other's
 /// copies for runs of such an instance. A third key tells the two apart:

@@ -19,17 +19,17 @@ import org.slf4j.event.Level;
 /// Decides when one scheduled task runs. Thread-safe.
 ///
 /// Each call from Spring's scheduler requests a run. The request has to wait if this instance is
-/// not the leader, if the task is already running, or if its period has not elapsed since the
-/// last run. Once the run can start, an [Alarm] makes the scheduler call again. Several waiting
-/// requests of one schedule result in a single run. Without Spring, [ScheduleRunner] makes the
-/// requests and [polls][Trigger#poll].
+/// not the leader, if the task is already running, or if its period has not elapsed since the last
+/// run. Once the run can start, an [Alarm] makes the scheduler call again. Several waiting requests
+/// of one schedule result in a single run. Without Spring, [ScheduleRunner] makes the requests and
+/// [polls][Trigger#poll].
 ///
 /// A "tick" is a time that a cron expression matches. The leader claims each tick in the store
 /// before it runs the task, so that no tick runs twice. A [Term] is one period in which this
 /// instance is the leader. It is "open" as long as new work may start.
 ///
-/// Invariant: the task runs only on its scheduler, only during an open term, and never
-/// concurrently with itself.
+/// Invariant: the task runs only on its scheduler, only during an open term, and never concurrently
+/// with itself.
 public final class ScheduledJob {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledJob.class);
 

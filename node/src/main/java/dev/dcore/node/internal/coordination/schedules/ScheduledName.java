@@ -7,7 +7,6 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.kernel.errors.ErrorCode;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -16,9 +15,10 @@ import org.slf4j.LoggerFactory;
 /// The name of the election that decides which instance runs a schedule. A name that a user has
 /// chosen is both `text` and `unqualified`.
 ///
-/// The default name of a Spring method is `application/bean.method`. An instance without an application name, which a
-/// rolling upgrade may meet, uses the *unqualified* name `bean.method`. The two kinds of instance
-/// therefore join different elections, and both winners could run the method at once.
+/// The default name of a Spring method is `application/bean.method`. An instance without an
+/// application name, which a rolling upgrade may meet, uses the *unqualified* name `bean.method`.
+/// The two kinds of instance therefore join different elections, and both winners could run the
+/// method at once.
 ///
 /// To prevent that, a new leader also acquires the unqualified election's *vacancy lock*. While
 /// that lock is held, nobody can win the unqualified election. The lock is shared, so applications

@@ -32,7 +32,8 @@ public final class AlertChecks {
 
   /// Cluster-wide alerts. Every agent raises them, so only the first agent's alert is reported.
   private static final Set<Alert> CLUSTER_WIDE =
-      EnumSet.of(Alert.MEMBER_DEAD, Alert.CRDT_REPLICA_GONE, Alert.JOBS_DEAD, Alert.SCHEDULE_FAILED);
+      EnumSet.of(
+          Alert.MEMBER_DEAD, Alert.CRDT_REPLICA_GONE, Alert.JOBS_DEAD, Alert.SCHEDULE_FAILED);
 
   /// Maps an early warning to the critical alert that suppresses it.
   private static final Map<Alert, Alert> SUPPRESSED_BY =
