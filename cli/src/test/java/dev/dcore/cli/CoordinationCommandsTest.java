@@ -185,7 +185,7 @@ class CoordinationCommandsTest {
     try (group) {
       keys.put("dcore/scheduled-run/cut", "running" + times);
       keys.put("dcore/scheduled-run/early", "succeeded" + times.replace("2020", "2999"));
-      keys.put("dcore/scheduled-run/fine", "succeeded" + times);
+      keys.put("dcore/scheduled-run/retired", "succeeded" + times);
       keys.put("dcore/scheduled-run/" + "x".repeat(300), "not a schedule");
       // The latest tick was missed, so it runs at once.
       keys.put("dcore/scheduled/report", "2020-01-01T00:00:00Z");
@@ -200,7 +200,7 @@ class CoordinationCommandsTest {
       assertTrue(said.matches("(?s).*run of report, at \\S+ on n1, has failed.*"), said);
       assertTrue(said.contains("run of cut, at 2020-05-02T03:00:00Z on web, was cut off"), said);
       assertTrue(said.contains("delete the key dcore/scheduled/early"), said);
-      assertFalse(said.contains("run of fine"), said);
+      assertTrue(said.contains("no instance runs retired"), said);
       ByteArrayOutputStream metrics = new ByteArrayOutputStream();
       AdminClient.of(agent.facts(), home).copy("/metrics", metrics);
       var samples = Sample.parse(metrics.toString(StandardCharsets.UTF_8));

@@ -16,6 +16,8 @@ import dev.dcore.node.client.DcoreClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +53,7 @@ final class EveryHandle {
       EveryHandle program = new EveryHandle(client.within(patience), patience);
       program.keys();
       program.coordination();
+      program.schedule();
       program.messages();
       program.others();
     }
@@ -91,6 +94,13 @@ final class EveryHandle {
     client.configuration().setting("limit", Integer.class, 1).set(2);
     say("configuration", client.configuration().history("limit").size());
     say("service", client.services().register("shop", 8080, () -> true).address().port());
+  }
+
+  private void schedule() throws Exception {
+    CompletableFuture<Instant> tick = new CompletableFuture<>();
+    try (var _ = client.schedule("light", "* * * * * *", ZoneOffset.UTC, tick::complete)) {
+      say("schedule", tick.get().getNano());
+    }
   }
 
   private void messages() throws Exception {

@@ -57,6 +57,7 @@ class LightClientIT {
         locks: 1
         configuration: 1
         service: 8080
+        schedule: 0
         queue: Mail[to=ann]
         durable topic: Mail[to=ann]
         topic: Mail[to=ann]

@@ -1,5 +1,6 @@
 package dev.dcore.node.internal.coordination.schedules;
 
+import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinition;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
@@ -26,32 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// other names times of day, each of which is one tick: a skipped time at the moment of the change,
 /// and a repeated time at its first occurrence.
 record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedule.Ticks {
-  /// Unix cron, preceded by the second.
-  private static final CronDefinition FIELDS =
-      CronDefinitionBuilder.defineCron()
-          .withSeconds()
-          .withStrictRange()
-          .and()
-          .withMinutes()
-          .withStrictRange()
-          .and()
-          .withHours()
-          .withStrictRange()
-          .and()
-          .withDayOfMonth()
-          .withStrictRange()
-          .and()
-          .withMonth()
-          .withStrictRange()
-          .and()
-          .withDayOfWeek()
-          .withValidRange(0, 7)
-          .withMondayDoWValue(1)
-          .withIntMapping(7, 0)
-          .withStrictRange()
-          .and()
-          .instance();
-
+  private static final CronDefinition FIELDS = unixWithSeconds();
   private static final List<String> FIELD_NAMES =
       List.of("second", "minute", "hour", "day of the month", "month", "day of the week");
 
@@ -80,6 +56,12 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
       throw invalid(text, "it matches no date");
     }
     return ticks;
+  }
+
+  private static CronDefinition unixWithSeconds() {
+    CronDefinitionBuilder fields = CronDefinitionBuilder.defineCron();
+    CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX).getFieldDefinitions().forEach(fields::register);
+    return fields.withSeconds().withValidRange(0, 59).withStrictRange().and().instance();
   }
 
   private static boolean isValid(int index, String field) {

@@ -65,8 +65,8 @@ public final class ScheduledJob {
   private final RunHistory history;
   private final Supplier<Clock> clock;
 
-  // One trigger for each schedule of the task. The list and the triggers' fields
-  // are guarded by this job's monitor.
+  // One trigger for each schedule of the task. The list and the triggers' fields are guarded by
+  // this job's monitor.
   private final List<Trigger> triggers = new ArrayList<>();
   private @Nullable Term term;
 
