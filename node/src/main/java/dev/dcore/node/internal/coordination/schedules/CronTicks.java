@@ -60,7 +60,9 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
 
   private static CronDefinition unixWithSeconds() {
     CronDefinitionBuilder fields = CronDefinitionBuilder.defineCron();
-    CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX).getFieldDefinitions().forEach(fields::register);
+    CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX)
+        .getFieldDefinitions()
+        .forEach(fields::register);
     return fields.withSeconds().withValidRange(0, 59).withStrictRange().and().instance();
   }
 

@@ -82,7 +82,9 @@ public final class SchedulesFeature implements Feature, Served {
         Run run = run(new String(item.value(), UTF_8), leader);
         String problem = run == null ? null : problem(name, run);
         if (problem == null && leader == null) {
-          problem = "no instance runs %s: start one, or delete the key %s".formatted(name, RunHistory.RUN + name);
+          problem =
+              "no instance runs %s: start one, or delete the key %s"
+                  .formatted(name, RunHistory.RUN + name);
         }
         found.add(new ScheduleInfo(name, leader == null ? null : leader.name(), run, problem));
       }
