@@ -17,21 +17,21 @@ class ScheduleMutantsTest extends ScenarioMutantsTest {
               SCHEDULES + "RunHistory.java",
               "if (latest.isBefore(tick)) {",
               "if (!latest.isAfter(tick)) {",
-              1),
+              3),
           new Mutant(
               "hands-a-schedule-over-during-a-run",
               SCHEDULES + "Term.java",
-              "    ended = true;",
-              "    ended = true; Thread.startVirtualThread(grant::close);",
+              "ended = true;",
+              "ended = true; Thread.startVirtualThread(grant::close);",
               1),
           new Mutant(
-              "does-not-fence-a-scheduled-task", SCHEDULES + "Term.java", "grant.own();", "", 1),
+              "does-not-fence-a-scheduled-task", SCHEDULES + "Term.java", "grant.own();", "", 85),
           new Mutant(
               "ends-a-schedule-after-a-failure",
               SCHEDULES + "ScheduleRunner.java",
-              "      return false;",
-              "      while (!stop.hasBegun()) { scheduler.pause(POLL); } return false;",
-              1));
+              "return false;",
+              "while (!stop.hasBegun()) { scheduler.pause(POLL); } return false;",
+              3));
 
   /// One run of the whole product with only a schedule. [Zoo] reloads it for each mutant.
   public static final class Run extends ScenarioRun {
