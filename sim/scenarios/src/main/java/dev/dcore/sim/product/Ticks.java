@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /// Checks a schedule whose task sometimes fails. A tick starts at most once, runs do not overlap,
 /// and no run commits after a later one. After the faults, ticks must run again.
 final class Ticks implements FeatureWorkload {
-  private static final int PERIOD_SECONDS = 3;
+  private static final String CRON = "*/3 * * * * *";
 
   /// A tick is claimed at most this long before it starts.
   private static final long CLAIM_NANOS = Duration.ofMinutes(1).toNanos();
@@ -27,7 +27,7 @@ final class Ticks implements FeatureWorkload {
   private final RunState runState;
   private final ExclusionChecker exclusion;
   private final Map<Instant, Long> startedNanos = new TreeMap<>();
-  private long committedNanos;
+  private boolean recovered;
 
   Ticks(RunState runState) {
     this.runState = runState;
@@ -38,15 +38,21 @@ final class Ticks implements FeatureWorkload {
 
   @Override
   public ApplicationRun start(Load load) {
-    String cron = "*/" + PERIOD_SECONDS + " * * * * *";
+    // Like the locks, the schedule ends with the last round. On the disks of SlowFailover, which
+    // can
+    // be slower than a lease, the retries of any election's candidates starve other writes.
     return Consumers.keep(
         load,
         "replace its schedule",
-        _ -> load.node().schedule("ticks", cron, ZoneOffset.UTC, tick -> run(load, tick)));
+        _ ->
+            runState.stage() == RunState.Stage.LAST_ROUND
+                ? () -> {}
+                : load.node().schedule("ticks", CRON, ZoneOffset.UTC, tick -> run(load, tick)));
   }
 
   private void run(Load load, Instant tick)
       throws DcoreException, IOException, InterruptedException {
+    boolean afterFaults = !load.isFaultStage();
     Long earlier = startedNanos.put(tick, Simulated.nanos());
     check(
         earlier == null || runState.mayBeUndone(earlier - CLAIM_NANOS, earlier),
@@ -76,15 +82,12 @@ final class Ticks implements FeatureWorkload {
                   return last;
                 });
     check(!replaced.isAfter(tick), "the tick %s commits after %s", tick, replaced);
-    committedNanos = Simulated.nanos();
+    recovered |= afterFaults;
     runState.count("run a tick", 1);
   }
 
   @Override
   public Optional<String> checkFinalState(List<Incarnation> incarnations) {
-    long ageNanos = Simulated.nanos() - committedNanos;
-    return ageNanos < Duration.ofSeconds(PERIOD_SECONDS).toNanos()
-        ? Optional.empty()
-        : Optional.of("no node runs the schedule");
+    return recovered ? Optional.empty() : Optional.of("no node runs the schedule");
   }
 }

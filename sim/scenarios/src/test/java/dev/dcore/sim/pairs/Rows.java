@@ -270,13 +270,9 @@ final class Rows {
 
   @Row(name = "run a schedule")
   Use schedule() {
-    AtomicLong runs = new AtomicLong();
-    var _ = dcore.schedule(name, "*/2 * * * * *", ZoneOffset.UTC, _ -> runs.incrementAndGet());
-    return new Use.Background(
-        () -> {
-          long before = runs.get();
-          return soon(() -> runs.get() > before);
-        });
+    List<String> sent = new CopyOnWriteArrayList<>();
+    var _ = dcore.schedule(name, "*/2 * * * * *", ZoneOffset.UTC, _ -> received.addAll(sent));
+    return new Use.Listener(sent::add, received);
   }
 
   @Row(name = "list the schedules", covers = SchedulesFeature.class)
