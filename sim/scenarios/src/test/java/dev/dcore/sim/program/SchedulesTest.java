@@ -15,6 +15,8 @@ import dev.dcore.node.Node;
 import dev.dcore.node.ScheduledTask;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.WorkerGroup;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -237,6 +239,25 @@ final class SchedulesTest {
         next();
         group.stop().join();
       }
+    }
+  }
+
+  @Test
+  void aTeamListsOnlyItsOwnSchedules() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, node -> node.admin())) {
+      Node node = cluster.node(1);
+      node.schedule("billing/report", CRON, UTC, _ -> {});
+      schedule(node, _ -> {});
+      next();
+      AgentFacts facts = AgentFacts.read(node.dataDirectory()).orElseThrow();
+      AdminClient owner = AdminClient.of(facts, node.dataDirectory());
+      String token = owner.post("/v1/access", "name", "team", "read", "billing/").exact("token");
+      AdminClient team = new AdminClient("n1", owner.address(), token, owner.trust());
+
+      assertEquals(2, owner.get("/v1/schedules").list("schedules").size());
+      var seen = team.get("/v1/schedules").list("schedules");
+      assertEquals(1, seen.size());
+      assertEquals("billing/report", seen.getFirst().text("name"));
     }
   }
 
