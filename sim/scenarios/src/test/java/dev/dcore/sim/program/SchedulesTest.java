@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.internal.security.Credentials;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
@@ -19,6 +20,7 @@ import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the guarantees of [Dcore#schedule] one by one. `Ticks` checks them under random faults.
 @Tag("slow")
@@ -40,6 +43,8 @@ final class SchedulesTest {
   private static final String CRON = "*/" + PERIOD + " * * * * *";
 
   private record Start(String instance, Instant tick) {}
+
+  @TempDir private Path directory;
 
   private final BlockingQueue<Start> starts = new LinkedBlockingQueue<>();
 
@@ -244,8 +249,16 @@ final class SchedulesTest {
 
   @Test
   void aTeamListsOnlyItsOwnSchedules() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, node -> node.admin())) {
-      Node node = cluster.node(1);
+    Path issuer = directory.resolve("issuer");
+    Credentials.makeAuthority(issuer, "dcore");
+    try (Node node =
+        Node.builder()
+            .name("n1")
+            .dataDirectory(directory.resolve("n1"))
+            .expect(1)
+            .authorityDirectory(issuer)
+            .admin()
+            .start()) {
       node.schedule("billing/report", CRON, UTC, _ -> {});
       schedule(node, _ -> {});
       next();

@@ -61,12 +61,13 @@ public final class SchedulesFeature implements Feature, Served {
         .sharedKeyValues()
         .store()
         .ask(new KvQuery.Scan(runs, MEASURED_MAX, false, 0), ReadLevel.LOCAL)
-        .thenApply(
-            answer ->
-                ((KvAnswer.Found) answer)
-                    .items().stream()
-                        .filter(item -> new String(item.value(), UTF_8).startsWith("failed "))
-                        .count());
+        .thenApply(answer -> ((KvAnswer.Found) answer).items().stream())
+        .thenApply(items -> items.filter(SchedulesFeature::hasFailed).count());
+  }
+
+  private static boolean hasFailed(KvItem item) {
+    Run run = run(new String(item.value(), UTF_8), null);
+    return run != null && run.state().equals("failed");
   }
 
   private List<ScheduleInfo> list() throws KvStoreFailed, InterruptedException {
