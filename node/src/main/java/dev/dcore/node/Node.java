@@ -15,7 +15,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.replica.restore.StagedRestore;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.service.Question;
-import dev.dcore.kernel.store.QueueAnswer;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.internal.base.Fakes;
 import dev.dcore.node.internal.base.Implementation;
@@ -111,14 +110,6 @@ public abstract class Node implements Dcore {
   /// coordinator rejects new jobs, because other members would not see them.
   @Override
   public abstract <T> JobQueue<T> queue(String name, Class<T> type);
-
-  /// Returns the job counts of all queues, as this node's replica has them.
-  ///
-  /// @hidden
-  @Internal
-  public CompletableFuture<QueueAnswer.Queues> ownQueues() {
-    throw Fakes.notOverridden(this);
-  }
 
   /// Returns a durable topic (see [Dcore#durableTopic]) in the store that [#queue] uses. For a
   /// topic that retains nothing, use [Messages#topic].

@@ -236,6 +236,16 @@ class DashboardTest {
   }
 
   @Test
+  void eachQueueIsShown() throws Exception {
+    cluster.client("n1").post("/v1/queue/put", "queue", "<b>reports");
+    cluster.client("n1").post("/v1/queue/put", "queue", "<b>reports", "delay", 3_600_000);
+    open(cluster.page("n4"));
+    tab.await(
+        "/<b>reports\\s+1\\s+1\\s+0\\s+0\\s+\\d+ s/"
+            + ".test(document.querySelector('#queue-rows').innerText)");
+  }
+
+  @Test
   void heldLocksAreShown() throws Exception {
     try (Grant _ = cluster.node("n2").locks().lock("nightly/<b>").acquire(PATIENCE)) {
       open(cluster.page("n1"));

@@ -50,11 +50,15 @@ public sealed interface QueueAnswer {
   /// One page of the list of queues, with their job counts.
   ///
   /// @param more whether there are further queues
+  /// @param oldestAgeNanos for each queue, the age of its oldest pending job, or 0 if it has none.
+  ///   Release 0.7 sends no ages
   /// @hidden
   @Internal
-  record Queues(List<Counts> queues, boolean more) implements QueueAnswer {
+  record Queues(List<Counts> queues, boolean more, List<Long> oldestAgeNanos)
+      implements QueueAnswer {
     public Queues {
       queues = List.copyOf(queues);
+      oldestAgeNanos = List.copyOf(oldestAgeNanos);
     }
   }
 

@@ -53,8 +53,11 @@ public final class QueueSamples {
     var heldBack = new QueuedJob(300, "", BODY, 0, 5, SECOND, SECOND, 0, "ann", true);
     all.put("keyed-jobs", new QueueAnswer.Jobs(SECOND, List.of(heldBack), BODY));
     var keyed = new QueueAnswer.Counts("jobs", 7, 2, 3, 4, false, 6, 1);
-    all.put("keyed-queues", new QueueAnswer.Queues(List.of(keyed), false));
-    all.put("queues", new QueueAnswer.Queues(List.of(counts, counts), true));
+    all.put("keyed-queues", new QueueAnswer.Queues(List.of(keyed), false, List.of()));
+    all.put("queues", new QueueAnswer.Queues(List.of(counts, counts), true, List.of()));
+    all.put(
+        "queues-with-ages",
+        new QueueAnswer.Queues(List.of(counts, counts), true, List.of(0L, SECOND)));
     all.put(
         "failures",
         new QueueAnswer.Failures(List.of(new QueueAnswer.Failures.Failure(300, "gone"))));

@@ -120,7 +120,6 @@ final class Features implements Feature {
     add(new DiagnosticsFeature(context));
     add(store.keptAccess().using(messages));
     add(new LastBackup(context, store, messages));
-    add(new DashboardFeature(context, store, messages, members));
     AuditLog audit = new AuditLog(context.dataDirectory(), context.scheduler());
     security =
         add(
@@ -129,6 +128,7 @@ final class Features implements Feature {
     tracing = add(new TracingFeature(context, store, messages, setup.times));
     add(new ReconciliationFeature(context, store, messages));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
+    add(new DashboardFeature(context, store, messages, members, queues));
     topics = add(new TopicsFeature(context, store, messaging.payloads(), members.reports()));
     limiters = add(new LimiterFeature(context, store));
     crdts = add(new CrdtFeature(context, messaging.payloads()));

@@ -202,11 +202,6 @@ public final class MemberNode extends Node {
   }
 
   @Override
-  public CompletableFuture<QueueAnswer.Queues> ownQueues() {
-    return features.queues.localCounts();
-  }
-
-  @Override
   public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
     return features.topics.topic(name, type);
   }

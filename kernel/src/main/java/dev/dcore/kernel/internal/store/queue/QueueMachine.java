@@ -227,7 +227,9 @@ public final class QueueMachine implements StateMachine, Metered {
       first = state.list(rest, 1, Order.ASCENDING);
     }
     return new QueueAnswer.Queues(
-        JobCounts.of(queues, state, nowNanos, COUNTED_MAX), !first.isEmpty());
+        JobCounts.of(queues, state, nowNanos, COUNTED_MAX),
+        !first.isEmpty(),
+        OldestJobs.ageNanos(queues, state, nowNanos, OldestJobs.SKIPPED_BYTES_MAX));
   }
 
   private static KeyRange after(String queue, KeyRange range) {

@@ -156,6 +156,28 @@ public enum Metric {
       "Jobs in all queues, by state: `waiting`, `delayed`, `taken` (in flight) or `dead` (out of"
           + " attempts).",
       "state"),
+  QUEUE_BACKLOG(
+      GAUGE,
+      "dcore.queue.backlog",
+      "jobs",
+      "A queue's jobs, by state: `waiting`, `delayed` or `taken`. Only the leader reports on"
+          + " queues: on the 50 worst by name, and on the others together as `*`.",
+      "queue",
+      "state"),
+  QUEUE_OLDEST_AGE(
+      GAUGE,
+      "dcore.queue.oldest.age",
+      "seconds",
+      "Time since the put of a queue's oldest job that waits, runs or is being retried.",
+      "queue"),
+  QUEUE_DEAD(GAUGE, "dcore.queue.dead", "jobs", "A queue's dead jobs.", "queue"),
+  QUEUE_PARTIAL(
+      GAUGE,
+      "dcore.queue.partial",
+      "",
+      "1 if a queue's counts are lower bounds, else 0. A scrape counts up to 100,000 jobs per"
+          + " 1,000 queues.",
+      "queue"),
   TOPIC_BACKLOG(
       GAUGE,
       "dcore.topic.backlog",

@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
 
 /// One sample in the Prometheus text format, such as `dcore_members{state="alive"} 3.0`.
 public record Sample(String series, SortedMap<String, String> labels, double value) {
-  private static final Pattern LINE = Pattern.compile("([\\w:]+)(?:\\{(.*)})? (\\S+)");
+  /// A label may contain characters that end a line in Unicode, but not in this format.
+  private static final Pattern LINE = Pattern.compile("(?s)([\\w:]+)(?:\\{(.*)})? (\\S+)");
+
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
   private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
 

@@ -17,10 +17,13 @@ import dev.dcore.node.internal.store.StoreFeature;
 import dev.dcore.node.internal.store.StoreWaiter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The feature that provides a node's job queues, which live in its store.
 public final class QueueFeature implements Feature, Served {
+  private static final QueueAnswer.Queues NONE = new QueueAnswer.Queues(List.of(), true, List.of());
+
   private final StoreFeature store;
   private final Payloads payloads;
   private final Queues queues;
@@ -64,25 +67,34 @@ public final class QueueFeature implements Feature, Served {
 
   /// Returns the job counts of all queues, read from this node's replica.
   public CompletableFuture<QueueAnswer.Queues> localCounts() {
-    return localCounts(List.of());
+    return allPages(
+        after -> queues.machine.ask(page(after), ReadLevel.LOCAL, QueueAnswer.Queues.class), NONE);
   }
 
-  /// Reads the remaining pages, and returns the counts of all queues.
-  ///
-  /// @param countsSoFar the counts from the pages that have already been read
-  private CompletableFuture<QueueAnswer.Queues> localCounts(List<QueueAnswer.Counts> countsSoFar) {
-    String after = countsSoFar.isEmpty() ? "" : countsSoFar.getLast().queue();
-    return queues
-        .machine
-        .ask(page(after), ReadLevel.LOCAL, QueueAnswer.Queues.class)
+  /// Returns the job counts of all queues, read from the leader. Only its ages of jobs are current,
+  /// because the clock of the other replicas stands still while nobody writes.
+  public CompletableFuture<QueueAnswer.Queues> leaderCounts() {
+    return allPages(this::counts, NONE);
+  }
+
+  /// Reads the remaining pages, and appends them to those that have already been read.
+  private static CompletableFuture<QueueAnswer.Queues> allPages(
+      Function<String, CompletableFuture<QueueAnswer.Queues>> pageAfter, QueueAnswer.Queues soFar) {
+    return pageAfter
+        .apply(soFar.queues().isEmpty() ? "" : soFar.queues().getLast().queue())
         .thenCompose(
             page -> {
-              List<QueueAnswer.Counts> counts =
-                  Stream.concat(countsSoFar.stream(), page.queues().stream()).toList();
-              return page.more()
-                  ? localCounts(counts)
-                  : CompletableFuture.completedFuture(new QueueAnswer.Queues(counts, false));
+              var all =
+                  new QueueAnswer.Queues(
+                      joined(soFar.queues(), page.queues()),
+                      page.more(),
+                      joined(soFar.oldestAgeNanos(), page.oldestAgeNanos()));
+              return all.more() ? allPages(pageAfter, all) : CompletableFuture.completedFuture(all);
             });
+  }
+
+  private static <T> List<T> joined(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private static QueueQuestion page(String after) {

@@ -9,6 +9,7 @@ import dev.dcore.node.internal.endpoints.None;
 import dev.dcore.node.internal.endpoints.Param;
 import dev.dcore.node.internal.members.MembersApi.Change;
 import dev.dcore.node.internal.members.MembersApi.Drained;
+import dev.dcore.node.internal.messaging.queue.QueueSummary;
 import dev.dcore.node.internal.store.GroupApi.GroupStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +43,11 @@ public final class DashboardApi {
   public static final Endpoint<None, List<Change>> EVENTS =
       Endpoint.get("/v1/dashboard/events", "Returns the last 300 membership changes, newest first.")
           .returnsList(Change.class)
+          .needs(Role.READ);
+
+  public static final Endpoint<None, List<QueueSummary>> QUEUES =
+      Endpoint.get("/v1/dashboard/queues", "Returns the 50 worst queues, and the sum of the rest.")
+          .returnsList(QueueSummary.class)
           .needs(Role.READ);
 
   public static final Endpoint<DrainMember, Drained> DRAIN =

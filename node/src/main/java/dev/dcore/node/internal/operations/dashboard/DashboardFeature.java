@@ -23,6 +23,8 @@ import dev.dcore.node.internal.members.MemberRoutes;
 import dev.dcore.node.internal.members.MembersApi.Change;
 import dev.dcore.node.internal.members.MembersApi.Drained;
 import dev.dcore.node.internal.members.MembersFeature;
+import dev.dcore.node.internal.messaging.queue.QueueFeature;
+import dev.dcore.node.internal.messaging.queue.QueueSummary;
 import dev.dcore.node.internal.operations.dashboard.DashboardApi.AgentInfo;
 import dev.dcore.node.internal.operations.dashboard.DashboardApi.Details;
 import dev.dcore.node.internal.operations.dashboard.DashboardApi.Lead;
@@ -65,6 +67,9 @@ public final class DashboardFeature implements Feature, Served {
   /// How long details are cached, so that many browsers cause no more requests than one.
   private static final Duration DETAILS_PAUSE = Duration.ofMillis(900);
 
+  /// How long the queues' figures are cached. Counting a large backlog takes the leader's time.
+  private static final Duration QUEUES_PAUSE = Duration.ofSeconds(4);
+
   /// The timeout for an action that is forwarded to another agent.
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -84,6 +89,7 @@ public final class DashboardFeature implements Feature, Served {
   private final StoreFeature store;
   private final Messages messages;
   private final MemberRoutes members;
+  private final QueueFeature queues;
 
   /// Recent membership changes, newest first, so that a newly opened page can show them. Guarded by
   /// itself.
@@ -92,11 +98,16 @@ public final class DashboardFeature implements Feature, Served {
   private final Cached<List<AgentInfo>> agents;
 
   public DashboardFeature(
-      NodeContext context, StoreFeature store, Messages messages, MembersFeature members) {
+      NodeContext context,
+      StoreFeature store,
+      Messages messages,
+      MembersFeature members,
+      QueueFeature queues) {
     this.context = context;
     this.store = store;
     this.messages = messages;
     this.members = members.routes();
+    this.queues = queues;
     this.agents = new Cached<>(context.scheduler());
   }
 
@@ -106,6 +117,9 @@ public final class DashboardFeature implements Feature, Served {
     server.respond(DashboardApi.FILE, (parameters, _) -> Page.file(parameters.name()));
     server.serve(DashboardApi.SUMMARY, (_, request) -> summary(server, request));
     server.serve(DashboardApi.EVENTS, _ -> events());
+    var worstQueues = new Cached<CompletableFuture<List<QueueSummary>>>(context.scheduler());
+    server.serve(
+        DashboardApi.QUEUES, _ -> await(worstQueues.get(QUEUES_PAUSE, this::queryQueues).copy()));
     server.serve(
         DashboardApi.DRAIN,
         parameters ->
@@ -149,6 +163,13 @@ public final class DashboardFeature implements Feature, Served {
         client.name(),
         Objects.requireNonNull(client.role(), "a caller of this endpoint must have a role"),
         agents.get(DETAILS_PAUSE, this::queryAgents));
+  }
+
+  /// Ranks the queues on another thread, so that the node's event loop does not.
+  private CompletableFuture<List<QueueSummary>> queryQueues() {
+    return queues
+        .leaderCounts()
+        .thenCompose(counts -> context.scheduler().supply(() -> QueueSummary.worst(counts)));
   }
 
   private List<AgentInfo> queryAgents() {

@@ -33,6 +33,8 @@ import dev.dcore.node.internal.context.Feature;
 import dev.dcore.node.internal.coordination.schedules.SchedulesFeature;
 import dev.dcore.node.internal.crdt.CrdtFeature;
 import dev.dcore.node.internal.members.aggregates.Results;
+import dev.dcore.node.internal.messaging.queue.QueueFeature;
+import dev.dcore.node.internal.messaging.queue.QueueSummary;
 import dev.dcore.node.internal.messaging.topics.TopicsFeature;
 import dev.dcore.node.internal.security.CertificateStatus;
 import dev.dcore.node.internal.security.CredentialExpiries;
@@ -91,6 +93,8 @@ final class Readings {
   /// The tables by name. Of several with the same name, only the fullest is reported.
   private final Map<String, Occupancy> tables = new TreeMap<>();
 
+  private boolean isLeader;
+
   private Readings() {}
 
   static Readings of(Node node, List<Feature> features) {
@@ -137,7 +141,6 @@ final class Readings {
               // that, they would block.
               if (!readings.of(Metric.RAFT_ROLE).isEmpty()) {
                 readings.voters(awaitOrNull(node.ask(new VotersReport.Ask())));
-                readings.jobs(awaitOrNull(node.ownQueues()));
                 readings.storeLimits(features);
                 readings.history(awaitOrNull(group.history()));
               }
@@ -260,6 +263,8 @@ final class Readings {
       if (feature instanceof StoreFeature store) {
         quotas(awaitOrNull(store.localQuotas()));
         awaitTables(store.replicaOccupancy());
+      } else if (feature instanceof QueueFeature queues) {
+        queues(queues);
       } else if (feature instanceof TopicsFeature topics) {
         backlogs(awaitOrNull(topics.localBacklogs()));
       } else if (feature instanceof SchedulesFeature schedules) {
@@ -304,6 +309,29 @@ final class Readings {
     }
   }
 
+  /// Every replica reports the totals. Only the leader reports each queue, so that the number of
+  /// series does not grow with the number of members.
+  private void queues(QueueFeature feature) {
+    QueueAnswer.Queues queues = isLeader ? awaitOrNull(feature.leaderCounts()) : null;
+    if (queues != null) {
+      QueueSummary.worst(queues).forEach(this::queue);
+    }
+    jobs(queues != null ? queues : awaitOrNull(feature.localCounts()));
+  }
+
+  private void queue(QueueSummary summary) {
+    String name = summary.queue();
+    add(Metric.QUEUE_BACKLOG, summary.waiting(), name, "waiting");
+    add(Metric.QUEUE_BACKLOG, summary.delayed(), name, "delayed");
+    add(Metric.QUEUE_BACKLOG, summary.taken(), name, "taken");
+    add(Metric.QUEUE_DEAD, summary.dead(), name);
+    add(Metric.QUEUE_PARTIAL, summary.partial() ? 1 : 0, name);
+    Duration oldest = summary.oldest();
+    if (oldest != null) {
+      add(Metric.QUEUE_OLDEST_AGE, oldest.toNanos() / NANOS_PER_SECOND, name);
+    }
+  }
+
   private void jobs(QueueAnswer.@Nullable Queues queues) {
     if (queues != null) {
       jobs("waiting", queues, QueueAnswer.Counts::waiting);
@@ -320,6 +348,7 @@ final class Readings {
 
   private void raft(RaftStatus raft, List<Member> members) {
     addEnum(Metric.RAFT_ROLE, Role.values(), raft.role(), Role::label);
+    isLeader = raft.role() == Role.LEADER;
     add(Metric.RAFT_TERM, raft.term());
     add(Metric.RAFT_LEADER, raft.leader() == null ? 0 : 1);
     add(Metric.RAFT_VOTERS, raft.configuration().all().size());

@@ -24,6 +24,7 @@ export const model = {
   resources: null,
   aggregates: null,
   faults: null,
+  queues: null,
   locks: null,
   diagnosis: null,
   failures: {},

@@ -25,7 +25,9 @@ const DIAGNOSIS_MILLIS_MAX = 45_000;
 /** The codes with which an agent says that the cluster lacks a feature. */
 const ABSENT = ['NOT_FOUND', 'UNSUPPORTED', 'FAILED_PRECONDITION'];
 
-const POLLED = ['diagnosis', 'resources', 'locks', 'aggregates', 'faults', 'reachability', 'topology'];
+const POLLED = [
+  'diagnosis', 'resources', 'queues', 'locks', 'aggregates', 'faults', 'reachability', 'topology',
+];
 
 function onObject(change) {
   setLost(null);
@@ -226,6 +228,7 @@ repeat(2_000, summary);
 repeat(1_000, diagnose);
 repeat(10_000, roundTrips);
 poll(3_000, 'resources', '/v1/resources');
+poll(5_000, 'queues', '/v1/dashboard/queues', {}, () => model.agents.some(agent => agent.group));
 poll(3_000, 'locks', '/v1/kv/list', { prefix: 'dcore/lock/', limit: LOCK_KEYS_MAX, read: 'local' },
   () => leader() !== null || model.coordinator !== 'raft');
 poll(3_000, 'aggregates', '/v1/aggregates');

@@ -40,6 +40,7 @@ const views = [
   [['reachability'], brokenPaths],
   [['members', 'agents', 'diagnosis'], store],
   [['resources', 'members', 'agents'], resources],
+  [['queues'], queues],
   [['locks'], locks],
   [['aggregates'], aggregates],
   [['faults', 'agents'], faults],
@@ -333,6 +334,26 @@ function resources() {
   say(byId('resource-note'), failure
     ? `The resources cannot be listed: ${failure}.`
     : known.length > ROWS_MAX ? shares(known) : '');
+}
+
+/** Shows the worst queues first, as the agent has ranked them. */
+function queues() {
+  const known = model.queues ?? [];
+  const failure = model.failures.queues;
+  byId('queues').hidden = known.length === 0 && !failure;
+  byId('queue-table').hidden = known.length === 0;
+  const make = () => el('tr', {}, el('td', {}, own('')),
+    ...['', ' wide', ' wide', '', ''].map(more => el('td', { class: `number${more}` })));
+  keyed(byId('queue-rows'), known, each => each.queue, make, (row, each) => {
+    sayName(row.cells[0].firstChild, each.queue);
+    const counts = [each.waiting, each.delayed, each.taken, each.dead]
+      .map(jobs => whole(jobs) + (each.partial ? '+' : ''));
+    [...counts, each.oldestMillis ? span(each.oldestMillis) : '–']
+      .forEach((text, index) => say(row.cells[index + 1], text));
+  });
+  say(byId('queue-note'), failure
+    ? `The queues cannot be listed: ${failure}.`
+    : known.at(-1)?.queue === '*' ? '* is the sum of all other queues: run dcore queue list.' : '');
 }
 
 function locks() {

@@ -149,6 +149,7 @@ class MonitoringTest {
         AdminClient.of(first.facts(), directory.resolve("n1"))
             .post("/v1/access", "name", "alice", "role", "read", "expires", "864000000");
     long _ = first.node().crdts().counter("visits").add(1);
+    var _ = first.node().queue("\"mails\" {a\\b}", byte[].class).put(new byte[1]).join();
     var orders = first.node().durableTopic("orders", byte[].class);
     orders.seek("absent", 1).join();
     for (int i = 0; i < 34; i++) {

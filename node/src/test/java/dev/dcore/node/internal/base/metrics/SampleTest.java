@@ -11,4 +11,9 @@ final class SampleTest {
 
     assertEquals("C:\\new\n\"$1\"", sample.labels().get("queue"));
   }
+
+  @Test
+  void aUnicodeLineSeparatorDoesNotEndASample() {
+    assertEquals(1, Sample.parse("jobs{queue=\"a\u2028b\"} 1").size());
+  }
 }
