@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "dead-letters",
     description = {
-      "Lists, retries and deletes undeliverable messages.",
-      "A dead letter is stored by the agent through which the message was sent."
+      "Manages undeliverable reliable messages, not jobs.",
+      "A dead letter is stored by the agent through which the message was sent.",
+      "For dead jobs, see `dcore queue list QUEUE --dead`."
     },
     subcommands = {
       DeadLettersCommand.ListLetters.class,

@@ -68,6 +68,7 @@ public final class ConfigCommand extends CommandGroup {
       name = "set",
       description = {
         "Sets the value of a key.",
+        "It replaces the whole value: a field that you leave out returns to its default.",
         "Returns once the value is in effect. If a member rejects it, nothing changes and "
             + "the command exits 1 with the member's name and reason."
       })
