@@ -62,10 +62,7 @@ final class OldestJobs {
   }
 
   private static boolean isPending(QueuedJob job, long nowNanos) {
-    return switch (job.state(nowNanos)) {
-      case WAITING, TAKEN -> true;
-      case DELAYED -> job.attempts() > 0;
-      case DEAD -> false;
-    };
+    return job.state(nowNanos) != QueuedJob.State.DEAD
+        && (job.attempts() > 0 || job.dueNanos() <= nowNanos);
   }
 }
