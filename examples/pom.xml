@@ -45,9 +45,9 @@
                 <source>api</source>
                 <source>chat</source>
                 <source>ops</source>
-                <source>orders</source>
                 <source>pipeline</source>
                 <source>redis</source>
+                <source>webhooks</source>
               </sources>
             </configuration>
           </execution>

@@ -10,6 +10,7 @@ import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Application;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.client.DcoreClient;
 import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
@@ -19,14 +20,16 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
+import java.math.BigDecimal;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -82,10 +85,8 @@ class OwnRacesTest {
         concurrently(() -> builder.name("twice"));
         return;
       }
-      Method orders = Class.forName("Orders").getDeclaredMethod("main", String[].class);
-      orders.setAccessible(true);
-      orders.invoke(example("Orders"), (Object) new String[] {"/data/orders"});
-      for (String name : List.of("Redis", "Counters", "Api", "Chat", "Pipeline")) {
+      orders(Path.of("/data/orders"));
+      for (String name : List.of("Redis", "Counters", "Api", "Chat", "Pipeline", "Webhooks")) {
         builder.application((Application) example(name));
       }
       try (Node node = builder.name("agent").start()) {
@@ -94,8 +95,34 @@ class OwnRacesTest {
         concurrently(() -> http(8081, "POST /counters/k", ""));
         chat(port(node, "chat"));
         pipeline(port(node, "pipeline"));
+        http(8101, "PUT /customers?customer=c&url=http://localhost:8081/counters/c", "");
+        concurrently(() -> http(8101, "POST /events?customer=c&id=" + UUID.randomUUID(), "1"));
+        Thread.sleep(Duration.ofSeconds(2));
       }
       System.exit(0);
+    }
+
+    private static void orders(Path directory) throws Exception {
+      try (Node member =
+              Node.builder().name("shop").dataDirectory(directory).expect(1).admin().start();
+          DcoreClient client = DcoreClient.connect(directory)) {
+        List<OrderService> services = List.of(new OrderService(member), new OrderService(client));
+        Semaphore billed = new Semaphore(0);
+        var _ =
+            client
+                .durableTopic("billed", OrderService.Billed.class)
+                .subscribe("test", (_, _) -> billed.release());
+        for (int i = 0; i < 10; i++) {
+          var order = new OrderService.Order(UUID.randomUUID(), "ann", BigDecimal.ONE);
+          for (OrderService each : services) {
+            assertTrue(each.place(order));
+          }
+        }
+        billed.acquire(10);
+        for (OrderService each : services) {
+          assertEquals(Map.of("total/ann", "10"), each.report());
+        }
+      }
     }
 
     private static void chat(int port) throws Exception {

@@ -66,7 +66,12 @@ class ReleasedManualIT {
               "reconcile",
               "add `--shared-keys=false`",
               "--coordinator gossip",
-              "--coordinator gossip --shared-keys=false"));
+              "--coordinator gossip --shared-keys=false"),
+          new Step(
+              "examples/orders",
+              "Replace `./dcore example orders`",
+              "example orders",
+              "example webhooks"));
 
   /// Options that are gone on purpose. The changelog says what to do instead.
   private static final List<String> REMOVED_OPTIONS = List.of("--guided", "--forks");

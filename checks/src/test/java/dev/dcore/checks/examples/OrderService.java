@@ -1,3 +1,5 @@
+package dev.dcore.checks.examples;
+
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Dcore;
@@ -11,7 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 
-/// Takes orders and bills each exactly once. Closing its [Dcore] stops it.
+/// Takes orders and bills each exactly once. [OwnRacesTest] runs it in a member and in a client.
 final class OrderService {
   record Order(UUID id, String customer, BigDecimal amount) {}
 
@@ -27,7 +29,7 @@ final class OrderService {
     billing = dcore.queue("billing", Order.class);
     billed = dcore.durableTopic("billed", Billed.class);
     limit = dcore.configuration().setting("order-limit", BigDecimal.class, new BigDecimal(1000));
-    billing.work(this::bill);
+    var _ = billing.work(this::bill);
   }
 
   /// Safe to retry: an order never exists without its job, and never gets a second one.
@@ -35,7 +37,9 @@ final class OrderService {
   /// @return false when the amount is over the limit
   boolean place(Order order) throws DcoreException, InterruptedException {
     return order.amount().compareTo(limit.get()) <= 0
-        && dcore.keyValues().transact(
+        && dcore
+            .keyValues()
+            .transact(
                 tx -> {
                   if (tx.get("order/" + order.id()).isEmpty()) {
                     tx.put("order/" + order.id(), "new");
@@ -48,9 +52,12 @@ final class OrderService {
   /// Needs no lock and no check for duplicates: it commits only while the job is this worker's.
   private void bill(Order order, Job<Order> job) throws DcoreException, InterruptedException {
     String total = "total/" + order.customer();
-    dcore.keyValues().transact(
+    dcore
+        .keyValues()
+        .transact(
             tx -> {
-              tx.put(total, new BigDecimal(tx.get(total).orElse("0")).add(order.amount()).toString());
+              tx.put(
+                  total, new BigDecimal(tx.get(total).orElse("0")).add(order.amount()).toString());
               tx.put("order/" + order.id(), "billed");
               billed.publishIn(tx, new Billed(order.id(), Instant.now(), dcore.name()));
               job.ackIn(tx);
