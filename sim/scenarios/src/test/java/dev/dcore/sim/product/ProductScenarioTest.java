@@ -48,7 +48,7 @@ class ProductScenarioTest {
     assertTrue(preemptions.stream().anyMatch(each -> each.contains(" at NodeLoop.java:")));
     assertEquals(List.of(), result.violations());
     Map<?, ?> work = assertInstanceOf(Map.class, result.figures().get("work"));
-    assertEquals(24, work.size(), work.toString());
+    assertEquals(27, work.size(), work.toString());
     assertFalse(work.containsValue(0), work.toString());
   }
 
