@@ -218,7 +218,7 @@ public final class LimiterMachine implements StateMachine, Metered {
   /// The charge is constant, so a limiter that has a record works even if its quota is full.
   @Override
   public long meteredBytes(Entry record) {
-    return RECORD_BYTES + record.key().length;
+    return (long) RECORD_BYTES + record.key().length;
   }
 
   @Override
