@@ -201,6 +201,7 @@ class CoordinationCommandsTest {
       assertTrue(said.contains("run of cut, at 2020-05-02T03:00:00Z on web, was cut off"), said);
       assertTrue(said.contains("delete the key dcore/scheduled/early"), said);
       assertTrue(said.contains("no instance runs retired"), said);
+      assertTrue(said.contains("delete the key dcore/scheduled-run/cut"), said);
       ByteArrayOutputStream metrics = new ByteArrayOutputStream();
       AdminClient.of(agent.facts(), home).copy("/metrics", metrics);
       var samples = Sample.parse(metrics.toString(StandardCharsets.UTF_8));

@@ -46,6 +46,11 @@ record CronTicks(ExecutionTime localTimes, boolean everyHour) implements Schedul
       // Unix cron needs either day to match, and Spring needs both.
       throw invalid(text, "with six fields, give the day of the month or of the week, not both");
     }
+    List<String> days = List.of(fields.get(3), fields.get(5));
+    if (!days.contains("*") && days.stream().anyMatch(each -> each.startsWith("*"))) {
+      // Here some implementations of Unix cron need both days to match, and others either.
+      throw invalid(text, "with a step on *, give the day of the month or of the week, not both");
+    }
     for (int i = 0; i < fields.size(); i++) {
       if (!isValid(i, fields.get(i))) {
         throw invalid(text, "\"" + fields.get(i) + "\" is not a valid " + FIELD_NAMES.get(i));

@@ -82,10 +82,11 @@ public final class SchedulesFeature implements Feature, Served {
         Contender leader = leader(session, name);
         Run run = run(new String(item.value(), UTF_8), leader);
         String problem = run == null ? null : problem(name, run);
-        if (problem == null && leader == null) {
+        if (leader == null) {
           problem =
-              "no instance runs %s: start one, or delete the key %s"
-                  .formatted(name, RunHistory.RUN + name);
+              (problem == null ? "" : problem + "; ")
+                  + "no instance runs %s: start one, or delete the key %s"
+                      .formatted(name, RunHistory.RUN + name);
         }
         found.add(new ScheduleInfo(name, leader == null ? null : leader.name(), run, problem));
       }

@@ -158,6 +158,8 @@ class CronTicksTest {
           @reboot; give five fields, six with seconds, or a macro such as @daily
           0 0 3 * * * 2030; give five fields, six with seconds, or a macro such as @daily
           0 0 3 1-7 * MON; with six fields, give the day of the month or of the week, not both
+          0 0 1-7 * */7; with a step on *, give the day of the month or of the week, not both
+          0 3 */2 * MON; with a step on *, give the day of the month or of the week, not both
           0 0 30 2 *; it matches no date
           61 * * * *; "61" is not a valid minute
           */0 * * * *; "*/0" is not a valid minute
