@@ -132,7 +132,7 @@ public interface Dcore extends AutoCloseable {
   /// idle limiter takes no space, so a service can have one for each customer.
   ///
   /// The declared rate applies unless [RateLimiter#setRate] has stored one. If programs declare
-  /// different rates, the one in force stays until they have taken no permit with it for 10 s.
+  /// different rates, the one in force stays until the bucket is full or it is unused for 10 s.
   ///
   /// @param name 1 to 200 characters
   /// @param permitsPerSecond above 0, and enough to refill the burst in a year

@@ -6,11 +6,12 @@ import java.time.Duration;
 /// A rate limit that all members and clients share. Get one from [Dcore#rateLimiter]. Thread-safe.
 ///
 /// **Of the calls that begin and end within any `t` seconds, at most `burst + permitsPerSecond × t`
-/// get a permit,** in all programs together. That holds through failovers, partitions, pauses and
-/// restores. A changed rate binds within 0.1 s.
+/// get a permit,** in all programs together. That holds through failovers, partitions and pauses. A
+/// changed rate binds within 0.1 s. A restore returns the limiter to the backup's state.
 ///
-/// Concurrent callers share one write, a busy program takes permits in advance, and refusals need
-/// no write. A call that throws has granted no permit, although it may have used one up.
+/// Concurrent callers share one write, a busy program takes permits in advance, and repeated
+/// refusals need no write. A call that throws has granted no permit, although it may have used one
+/// up.
 @Api
 public abstract class RateLimiter {
   /// Constructor for the implementation and for test fakes.
@@ -30,7 +31,7 @@ public abstract class RateLimiter {
   public abstract boolean acquire(Duration wait) throws GroupFailed, InterruptedException;
 
   /// Takes a permit when the transaction commits, and none if it does not. If others take the last
-  /// permit first, the transaction runs again. Transactions conflict only over the last permits.
+  /// permit first, the transaction runs again, and is refused if that happens twice.
   ///
   /// @return false if the limit is reached; the transaction can still commit
   /// @throws IllegalArgumentException if the transaction is not from [TextKeyValues#transact]

@@ -27,6 +27,7 @@ public final class MachineSteps {
   private final List<UnaryOperator<Commit>> aroundCommit = new ArrayList<>();
   private final Map<String, byte[]> upgrades = new LinkedHashMap<>();
   private final Map<Object, Integer> counts = new LinkedHashMap<>();
+  private int losses;
 
   /// Sends the transaction to the store.
   @FunctionalInterface
@@ -58,6 +59,15 @@ public final class MachineSteps {
 
   public int count(Object subject) {
     return counts.getOrDefault(subject, 0);
+  }
+
+  /// Returns how many earlier attempts failed only because others had taken their permits.
+  public int losses() {
+    return losses;
+  }
+
+  void onLoss() {
+    losses++;
   }
 
   public boolean contains(String machine, byte[] command) {

@@ -297,7 +297,7 @@ public final class OptimisticTransaction extends TextTransaction {
     // compare the values on the client instead.
     for (KvCompare value : values) {
       if (!value.holds(Utf8KeyValues.await(store.get(value.key())).orElse(null))) {
-        return new KvAnswer.Decided(0, false, List.of());
+        return new KvAnswer.Decided(-1, false, List.of());
       }
     }
     return send(new KvMutation.Txn(compares, writes, List.of()));
@@ -333,6 +333,9 @@ public final class OptimisticTransaction extends TextTransaction {
   /// Refreshes the cache from the answer, or by reading the keys again, and records which keys are
   /// contended.
   private void onConflict(KvAnswer.Decided decided) throws GroupFailed, InterruptedException {
+    if (decided.revision() == 0) {
+      steps.onLoss(); // A conflict over keys has the revision at which they were compared.
+    }
     Iterator<KvAnswer.OfOp> found = decided.answers().iterator();
     for (String key : readSet) {
       Optional<KvItem> now =

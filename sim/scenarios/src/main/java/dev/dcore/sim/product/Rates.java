@@ -25,8 +25,7 @@ final class Rates implements FeatureWorkload {
   /// Fast enough that a run of calls gets spare permits.
   private static final Limit FAST = new Limit(20, 16);
 
-  /// So slow that a restore takes less time than a permit. Each period has a limiter of its own, so
-  /// that a backup lacks the one that is in use.
+  /// So slow that transactions compete for the last permit. Each period has a limiter of its own.
   private static final Limit SLOW = new Limit(0.01, 3);
 
   private static final long PERIOD_NANOS = 40 * SECOND;
@@ -36,8 +35,10 @@ final class Rates implements FeatureWorkload {
 
   private final RunState runState;
 
-  /// When the calls that got a permit began, by limiter, latest first.
-  private final Map<String, List<Long>> granted = new TreeMap<>();
+  private record Permit(long begunNanos, int era) {}
+
+  /// The calls that got a permit, by limiter, latest first.
+  private final Map<String, List<Permit>> granted = new TreeMap<>();
 
   Rates(RunState runState) {
     this.runState = runState;
@@ -56,9 +57,9 @@ final class Rates implements FeatureWorkload {
     boolean waits = load.random.chance(0.2);
     int permits = 0;
     for (long calls = load.random.between(9, 24); calls > 0; calls--) {
-      long begunNanos = Simulated.nanos();
+      Permit call = begin();
       if (waits ? limiter.acquire(load.millis(0, 100)) : limiter.tryAcquire()) {
-        onPermit(load, "fast", FAST, begunNanos);
+        onPermit(load, "fast", FAST, call);
         permits++;
       }
     }
@@ -66,8 +67,8 @@ final class Rates implements FeatureWorkload {
   }
 
   private boolean takeScarce(Load load) throws DcoreException, InterruptedException {
-    long begunNanos = Simulated.nanos();
-    String name = "slow-" + begunNanos / PERIOD_NANOS;
+    Permit call = begin();
+    String name = "slow-" + call.begunNanos / PERIOD_NANOS;
     RateLimiter limiter = load.node().rateLimiter(name, SLOW.rate, SLOW.burst);
     boolean permitted =
         load.node()
@@ -79,7 +80,7 @@ final class Rates implements FeatureWorkload {
                   return available;
                 });
     if (permitted) {
-      onPermit(load, name, SLOW, begunNanos);
+      onPermit(load, name, SLOW, call);
     }
     return true;
   }
@@ -89,27 +90,33 @@ final class Rates implements FeatureWorkload {
     int era = runState.era();
     limiter.setRate(LOWERED.rate, LOWERED.burst);
     for (int i = 0; i <= LOWERED.burst; i++) {
-      long begunNanos = Simulated.nanos();
+      Permit call = begin();
       if (limiter.tryAcquire() && era == runState.era()) { // A restore may undo the change.
-        onPermit(load, "lowered", LOWERED, begunNanos);
+        onPermit(load, "lowered", LOWERED, call);
       }
     }
     return true;
   }
 
-  private void onPermit(Load load, String name, Limit limit, long begunNanos) {
+  private Permit begin() {
+    return new Permit(Simulated.nanos(), runState.era());
+  }
+
+  private void onPermit(Load load, String name, Limit limit, Permit call) {
     // Spare permits outlast a stopped clock, and each store of a split brain grants the rate.
-    if (runState.wasSuspendedSince(load.incarnation, begunNanos - SECOND)
-        || runState.sawSplitBrainSince(load.incarnation, begunNanos - SECOND)) {
+    if (runState.wasSuspendedSince(load.incarnation, call.begunNanos - SECOND)
+        || runState.sawSplitBrainSince(load.incarnation, call.begunNanos - SECOND)) {
       return;
     }
-    List<Long> begun = granted.computeIfAbsent(name, _ -> new ArrayList<>());
-    begun.addFirst(begunNanos);
-    begun.sort(Comparator.reverseOrder());
+    List<Permit> begun = granted.computeIfAbsent(name, _ -> new ArrayList<>());
+    begun.addFirst(call);
+    begun.sort(Comparator.comparingLong(Permit::begunNanos).reversed());
     long nowNanos = Simulated.nanos();
     for (int count = 1; count <= begun.size(); count++) {
-      double seconds = (double) (nowNanos - begun.get(count - 1)) / SECOND;
-      if (count > limit.burst + limit.rate * DRIFT * seconds) {
+      Permit first = begun.get(count - 1);
+      double seconds = (double) (nowNanos - first.begunNanos) / SECOND;
+      int bursts = 1 + runState.era() - first.era; // Each restore may refill the bucket.
+      if (count > bursts * limit.burst + limit.rate * DRIFT * seconds) {
         check(false, "the limiter %s grants %d permits in %.3f s: %s", name, count, seconds, limit);
       }
     }

@@ -16,19 +16,13 @@ class LimiterMutantsTest extends ScenarioMutantsTest {
               NODE + "PermitGate.java",
               "if (spare == 0 || nowNanos - spareUntilNanos >= 0) {",
               "if (spare == 0) {",
-              5),
+              23),
           new Mutant(
               "commits-a-transaction-without-its-permit",
               NODE + "StoredLimiter.java",
               "steps.requireCounted(key, LimiterMachine.NAME, charge, LimiterMessages.paid());",
               "steps.requireCounted(key, LimiterMachine.NAME, charge, new byte[0]);",
               2),
-          new Mutant(
-              "refills-a-limiter-by-a-restore",
-              KERNEL + "Limiter.java",
-              "if (found.era != state.era()) {",
-              "if (false) {",
-              9),
           new Mutant(
               "lets-a-declared-rate-override-a-set-one",
               KERNEL + "Limiter.java",

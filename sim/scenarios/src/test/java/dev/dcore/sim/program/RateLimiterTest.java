@@ -215,6 +215,47 @@ final class RateLimiterTest {
     assertEquals(burst == 30, attempts.get() == 30);
   }
 
+  /// The bucket refills during each attempt, so every attempt sees a permit.
+  @Test
+  void slowTransactionsAreRefusedInsteadOfConflictingUntilTheirTimeout() throws Exception {
+    Dcore dcore = program(false);
+    RateLimiter limiter = dcore.rateLimiter("a", 2, 2);
+    List<FutureTask<Boolean>> calls = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      calls.add(
+          start(
+              () ->
+                  dcore
+                      .keyValues()
+                      .transact(
+                          tx -> {
+                            Thread.sleep(1_000);
+                            boolean permitted = limiter.tryAcquireIn(tx);
+                            Thread.sleep(1_000);
+                            return permitted;
+                          })));
+    }
+    int granted = 0;
+    for (FutureTask<Boolean> call : calls) {
+      granted += call.get() ? 1 : 0;
+    }
+    assertBetween(2, 6, granted);
+  }
+
+  @Test
+  void aCallerIsNotFailedByTheTimeoutOfAnEarlierRequest() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    RateLimiter limiter = cluster.node(1).rateLimiter("a", RARELY, 9);
+    cluster.cutOff(1);
+    FutureTask<GroupFailed> first =
+        start(() -> assertThrows(GroupFailed.class, limiter::tryAcquire));
+    Thread.sleep(1_000);
+    FutureTask<Boolean> second = start(limiter::tryAcquire);
+    var _ = first.get();
+    cluster.heal();
+    assertTrue(second.get());
+  }
+
   @Test
   void aProgramThatIsCutOffGetsNoPermit() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);

@@ -6,19 +6,17 @@ import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.transport.RecordCodec;
 import org.jspecify.annotations.Nullable;
 
-/// The stored record of one limiter. A limiter without a record has a full bucket, except soon
-/// after a restore.
+/// The stored record of one limiter. A limiter without a record has a full bucket.
 ///
 /// @param isSet whether the bucket's rate was set on purpose, instead of declared by a caller
 /// @param declaredNanos when a caller that declares the bucket's rate last took a permit
-/// @param era the store's era when the record was written
 /// @param sweepNanos the time in the record's index entry, or 0 if it has none
-record Limiter(Bucket bucket, boolean isSet, long declaredNanos, long era, long sweepNanos) {
+record Limiter(Bucket bucket, boolean isSet, long declaredNanos, long sweepNanos) {
   static final byte KIND = 'l';
   static final RecordCodec<Limiter> CODEC = RecordCodec.plain("limiter", Limiter.class);
 
   /// A declared rate gives way to another after this long without use. So a deployment changes the
-  /// rate of a limiter that is never idle, but two versions that run together do not alternate.
+  /// rate of a limiter that is never idle, but two versions that keep it busy do not alternate.
   static final long DECLARATION_NANOS = 10_000_000_000L;
 
   static byte[] key(String name) {
@@ -41,32 +39,27 @@ record Limiter(Bucket bucket, boolean isSet, long declaredNanos, long era, long 
     Limiter found =
         stored != null
             ? stored
-            : new Limiter(new Bucket(declared, declared.burst(), 0), false, nowNanos, 0, 0);
+            : new Limiter(new Bucket(declared, declared.burst(), 0), false, nowNanos, 0);
     Bucket bucket = found.bucket;
-    if (found.era != state.era()) {
-      // The backup lacks the latest permits, so assume that all were taken just before the restore.
-      bucket = new Bucket(bucket.rate(), 0, state.eraNanos() + Rate.HOLD_NANOS_MAX);
-    }
     long lapsedNanos = found.declaredNanos + DECLARATION_NANOS;
     if (!found.isSet && !declared.equals(Rate.NONE) && nowNanos >= lapsedNanos) {
       bucket = bucket.at(lapsedNanos).with(declared);
     }
     long declaredNanos = bucket.rate().equals(declared) ? nowNanos : found.declaredNanos;
-    return new Limiter(
-        bucket.at(nowNanos), found.isSet, declaredNanos, state.era(), found.sweepNanos);
+    return new Limiter(bucket.at(nowNanos), found.isSet, declaredNanos, found.sweepNanos);
   }
 
   Limiter with(Bucket next) {
-    return new Limiter(next, isSet, declaredNanos, era, sweepNanos);
+    return new Limiter(next, isSet, declaredNanos, sweepNanos);
   }
 
   /// Returns a copy whose rate is set, or else gives way to the next one that is declared.
   Limiter withSet(boolean set, long nowNanos) {
-    return new Limiter(bucket, set, nowNanos - DECLARATION_NANOS, era, sweepNanos);
+    return new Limiter(bucket, set, nowNanos - DECLARATION_NANOS, sweepNanos);
   }
 
   Limiter withSweep(long nanos) {
-    return new Limiter(bucket, isSet, declaredNanos, era, nanos);
+    return new Limiter(bucket, isSet, declaredNanos, nanos);
   }
 
   long fullNanos() {

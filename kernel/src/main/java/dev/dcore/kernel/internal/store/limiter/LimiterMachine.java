@@ -37,7 +37,7 @@ import java.util.List;
 /// ```text
 /// l name 0        a Limiter
 /// n               the earliest time in the index (8 bytes), if it has entries
-/// x time:8 name   the index: when to check whether a limiter can be removed
+/// x time:8 name   the index: when to check whether the bucket is full
 /// ```
 ///
 /// A take does not move the index entry. The sweep does that, if the bucket is not full yet.
@@ -107,13 +107,10 @@ public final class LimiterMachine implements StateMachine, Metered {
     return after.status(state.nowNanos(), 0, 0);
   }
 
-  /// Writes the record. Every record that may be removed has one index entry.
+  /// Writes the record. Every record whose bucket is not full has one index entry.
   private static void save(String name, Limiter limiter, StateWriter state) {
     Limiter indexed = limiter;
-    if (limiter.isSet() && limiter.sweepNanos() != 0) {
-      boolean _ = state.erase(indexKey(limiter.sweepNanos(), name));
-      indexed = limiter.withSweep(0);
-    } else if (!limiter.isSet() && limiter.sweepNanos() == 0) {
+    if (limiter.sweepNanos() == 0) {
       long fullNanos = Math.max(limiter.fullNanos(), state.nowNanos());
       long dueNanos = (fullNanos / SWEEP_PERIOD_NANOS + 2) * SWEEP_PERIOD_NANOS;
       Entry _ = state.overwrite(indexKey(dueNanos, name), new byte[0]);
@@ -133,12 +130,15 @@ public final class LimiterMachine implements StateMachine, Metered {
       String name =
           new String(entry.key(), start, entry.key().length - start, StandardCharsets.UTF_8);
       Limiter limiter =
-          Invariant.present(Limiter.find(state, name, Rate.NONE, now), "a limiter is missing");
+          Invariant.present(Limiter.find(state, name, Rate.NONE, now), "a limiter is missing")
+              .withSweep(0);
       boolean _ = state.erase(entry.key());
-      if (limiter.fullNanos() <= now) {
-        boolean _ = state.erase(Limiter.key(name));
+      if (limiter.fullNanos() > now) {
+        save(name, limiter, state);
+      } else if (limiter.isSet()) {
+        Entry _ = state.overwrite(Limiter.key(name), Limiter.CODEC.encode(limiter));
       } else {
-        save(name, limiter.withSweep(0), state);
+        boolean _ = state.erase(Limiter.key(name));
       }
     }
     List<Entry> next = state.list(KeyRange.ofPrefix(INDEX), 1, Order.ASCENDING);
@@ -196,12 +196,14 @@ public final class LimiterMachine implements StateMachine, Metered {
     if (!problem.isEmpty()) {
       return new Refusal(ErrorCode.INVALID_ARGUMENT, problem);
     }
-    String full = NamedRules.room("rate limiters", RECORD_BYTES, 1, state, "delete some data");
-    return full.isEmpty()
+    // Limiters may use the room that queues must leave, because the workers of a full queue need
+    // it.
+    return state.heldBytes() + RECORD_BYTES <= state.heldBytesMax()
             || command instanceof Reset
             || state.get(Limiter.key(command.name())) != null
         ? Refusal.NONE
-        : new Refusal(ErrorCode.STORE_FULL, full);
+        : new Refusal(
+            ErrorCode.STORE_FULL, "the store has no room for more rate limiters; delete some data");
   }
 
   /// Returns why a name or a declared rate is invalid, or an empty string.

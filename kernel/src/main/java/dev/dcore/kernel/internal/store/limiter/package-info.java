@@ -13,3 +13,6 @@ import org.jspecify.annotations.NullMarked;
 // A token bucket admits the same calls as GCRA, and keeps its meaning when the rate changes.
 //
 // Each command declares a rate, so a limiter needs no record while its bucket is full.
+//
+// A restore forgets the permits that were taken since the backup. To assume that all were taken
+// would refuse every caller of a daily limit for a day.

@@ -111,16 +111,17 @@ final class LimiterMachineTest {
   @Test
   void idleLimitersLeaveNothingBehind() throws Exception {
     var _ = machine.apply(0, new SetRate("kept", FIVE));
+    sweep(2);
     long held = machine.state().reader().heldBytes();
     for (int i = 0; i < 2_000; i++) {
-      var _ = machine.apply(0, new Take("customer-" + i, FIVE, 1, 0));
+      var _ = machine.apply(2, new Take("customer-" + i, FIVE, 1, 0));
     }
-    var _ = machine.apply(0, new SetRate("customer-0", FIVE));
-    var _ = machine.apply(0, new Reset("customer-0"));
-    sweep(3);
+    var _ = machine.apply(2, new SetRate("customer-0", FIVE));
+    var _ = machine.apply(2, new Reset("customer-0"));
+    sweep(5);
     assertEquals(held, machine.state().reader().heldBytes());
     assertEquals(Companion.NEVER, machine.leader().deadlineNanos());
-    assertTrue(machine.apply(3, new Take("kept", Rate.NONE, 1, 0)).isSet());
+    assertTrue(machine.apply(5, new Take("kept", Rate.NONE, 1, 0)).isSet());
   }
 
   @Test
@@ -132,11 +133,21 @@ final class LimiterMachineTest {
   }
 
   @Test
-  void aRestoreEmptiesEveryBucket() {
-    assertEquals(1, take(0, FIVE, 1));
+  void aRestoreKeepsTheBucketsOfTheBackup() {
+    assertEquals(4, take(0, FIVE, 4));
     machine.state().beginEra(1_000, new TreeMap<>());
-    assertEquals(0, machine.apply(0, new Take("unknown", FIVE, 1, 0)).granted());
-    assertEquals(4, take(1, FIVE, 99));
+    assertEquals(10, machine.apply(0, new Take("unknown", FIVE, 99, 0)).granted());
+    assertEquals(6, take(0, FIVE, 99));
+  }
+
+  /// The leader logs the time only while it awaits one.
+  @Test
+  void theLeaderAwaitsTheRefillOfASetRate() throws Exception {
+    var _ = machine.apply(0, new SetRate("a", new Rate(0.001, 1)));
+    sweep(3);
+    assertEquals(Companion.NEVER, machine.leader().deadlineNanos());
+    assertEquals(1, take(3, Rate.NONE, 1));
+    assertEquals(1_005 * SECOND, machine.leader().deadlineNanos());
   }
 
   @Test
@@ -174,12 +185,22 @@ final class LimiterMachineTest {
   }
 
   @Test
+  void aStoreWithoutRoomForJobsHasRoomForLimiters() {
+    machine.allow(StoreVersion.LIMITERS);
+    for (int i = 0; i < 100; i++) {
+      var _ = machine.apply(0, new Take("customer-" + i, FIVE, 1, 0));
+    }
+    long capacity = machine.state().reader().heldBytes() * 10 / 9;
+    assertEquals("", machine.refusal(new Take("b", FIVE, 1, 0), capacity));
+  }
+
+  @Test
   void theStoredFormatsKeepTheirBytes() {
     byte[] take = LimiterMessages.COMMANDS.encode(new Take("a", FIVE, 2, 3));
-    byte[] record = Limiter.CODEC.encode(new Limiter(new Bucket(FIVE, 1, 2), true, 3, 4, 5));
+    byte[] record = Limiter.CODEC.encode(new Limiter(new Bucket(FIVE, 1, 2), true, 3, 4));
     assertEquals("010a0161120b090000000000001440100a18022003", HexFormat.of().formatHex(take));
     assertEquals(
-        "0a180a0b090000000000001440100a11000000000000f03f18021001180320042805",
+        "0a180a0b090000000000001440100a11000000000000f03f1802100118032004",
         HexFormat.of().formatHex(record));
   }
 }

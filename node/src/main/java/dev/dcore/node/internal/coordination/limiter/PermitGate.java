@@ -61,6 +61,11 @@ final class PermitGate {
       return waitNanos - (nowNanos - arrivedNanos);
     }
 
+    /// Whether the latest request was sent for this caller too.
+    boolean wasWaiting() {
+      return requestsBefore < requests;
+    }
+
     void end(boolean granted) {
       outcome.complete(granted);
       leave();
@@ -223,7 +228,9 @@ final class PermitGate {
     try {
       inFlight = false;
       if (status == null) {
-        List.copyOf(waiters).forEach(waiter -> waiter.fail(Objects.requireNonNull(failure)));
+        List.copyOf(waiters).stream()
+            .filter(Waiter::wasWaiting)
+            .forEach(waiter -> waiter.fail(Objects.requireNonNull(failure)));
       } else {
         serve(take, sentNanos, status);
       }
@@ -243,15 +250,14 @@ final class PermitGate {
     spareShare = isNear ? (double) holdNanos / Rate.HOLD_NANOS_MAX / SPARE_DIVISOR : 0;
     int granted = status.granted();
     for (Waiter waiter : List.copyOf(waiters)) {
-      boolean wasWaiting = waiter.requestsBefore < requests;
-      if (wasWaiting && granted > 0) {
+      if (waiter.wasWaiting() && granted > 0) {
         granted--;
         recentUse++;
         waiter.end(true);
       } else if (takeSpare(now)) {
         waiter.end(true);
       } else if (waiter.leftNanos(now) <= 0
-          && (wasWaiting ? status.available() == 0 : refusedNanos(now) > 0)) {
+          && (waiter.wasWaiting() ? status.available() == 0 : refusedNanos(now) > 0)) {
         waiter.end(false);
       }
     }

@@ -16,6 +16,10 @@ import java.util.concurrent.TimeUnit;
 
 /// Implements [RateLimiter], on a member or a client.
 public final class StoredLimiter extends RateLimiter {
+  /// A transaction is refused once others have taken the last permits this often. On a slow link
+  /// the bucket refills before each attempt, so all contenders would try again until their timeout.
+  private static final int LOSSES_MAX = 2;
+
   private final Limiters limiters;
   private final Limiters.Key key;
   private final Rate declared;
@@ -58,7 +62,7 @@ public final class StoredLimiter extends RateLimiter {
     MachineSteps steps = OptimisticTransaction.stepsOf(transaction);
     PermitGate gate = limiters.gate(key);
     int earlier = steps.count(key);
-    if (!gate.has(declared, earlier + 1)) {
+    if (steps.losses() >= LOSSES_MAX || !gate.has(declared, earlier + 1)) {
       return false;
     }
     byte[] charge =
