@@ -42,6 +42,10 @@ public final class Carrier extends Thread {
   /// stops unwinding it.
   private static final int UNWINDS_MAX = 16;
 
+  /// Maximum number of loop iterations of a thread that is being unwound. Its cleanup may spin on a
+  /// lock-free queue whose producer was stopped halfway, as Netty's event loop does.
+  private static final int UNWINDING_LOOPS_MAX = 1_000_000;
+
   private static final int POLLS_PER_YIELD = 1_000;
 
   /// The size of the table from which a run derives identity hashes.
@@ -130,8 +134,8 @@ public final class Carrier extends Thread {
   private boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
-  /// How many more loop iterations the program may execute. Only threads that outlive `main` are
-  /// limited.
+  /// How many more loop iterations the program may execute. Only threads that outlive `main`, or
+  /// are being unwound, are limited.
   public long loopsLeft = Long.MAX_VALUE;
 
   /// The threads that a plain `main` has made daemons. Their own flag does not tell, because all
@@ -835,6 +839,7 @@ public final class Carrier extends Thread {
       LockSupport.unpark(thread.virtual);
     }
     unwindAttempts = 0;
+    loopsLeft = UNWINDING_LOOPS_MAX;
     step(thread);
   }
 }

@@ -11,12 +11,14 @@ import static java.lang.constant.ConstantDescs.CD_int;
 import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
 import static java.lang.constant.ConstantDescs.MTD_void;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.threads.Carrier;
 import java.io.ObjectStreamClass;
 import java.io.Serializable;
 import java.lang.annotation.Retention;
@@ -414,6 +416,39 @@ final class ReusedClassesTest {
   void aClassWhoseMonitorStaysHeldIsNotReused() {
     assertEquals(List.of("entered"), saidBy(KeepsAMonitor.class));
     assertEquals(List.of("entered"), saidBy(KeepsAMonitor.class));
+  }
+
+  static final class SpinsInItsCleanup {
+    private static volatile boolean released;
+
+    void main() throws InterruptedException {
+      Thread.ofPlatform().daemon().start(SpinsInItsCleanup::run).join(10_000);
+      Thread.sleep(Long.MAX_VALUE);
+      released = true;
+    }
+
+    private static void run() {
+      try {
+        LockSupport.park();
+      } finally {
+        while (!released) {
+          // Nothing blocks.
+        }
+      }
+    }
+  }
+
+  @Test
+  void aThreadThatSpinsAfterTheRunDoesNotKeepItsCarrierBusy() {
+    List<Carrier> carriers = new ArrayList<>();
+    Trials.passes(
+        _ -> {
+          carriers.add(Carrier.current());
+          Simulated.machine("one").start(SpinsInItsCleanup.class);
+          Thread.sleep(20_000);
+        });
+
+    assertFalse(carriers.getFirst().isAbandoned());
   }
 
   static final class ShowsItsClass {
