@@ -48,6 +48,9 @@ final class ClusterStart {
   /// takes CPU time that they need to start.
   private static final int POLL_FACTOR = 5;
 
+  /// Limits that pause, for each agent. A poll that waits for a busy agent takes no CPU time.
+  private static final Duration PAUSE_PER_AGENT_MAX = Duration.ofMillis(60);
+
   private final Path dataDirectory;
   private final AgentLauncher launcher;
   private final Map<RecordedNode, Process> started = new LinkedHashMap<>();
@@ -275,9 +278,10 @@ final class ClusterStart {
     return null;
   }
 
-  private static void pause(long pollStartNanos) throws InterruptedException {
-    long tookNanos = System.nanoTime() - pollStartNanos;
-    Thread.sleep(Duration.ofNanos(Math.max(POLL.toNanos(), POLL_FACTOR * tookNanos)));
+  private void pause(long pollStartNanos) throws InterruptedException {
+    long wantedNanos = POLL_FACTOR * (System.nanoTime() - pollStartNanos);
+    long maxNanos = PAUSE_PER_AGENT_MAX.toNanos() * cluster.nodes().size();
+    Thread.sleep(Duration.ofNanos(Math.max(POLL.toNanos(), Math.min(wantedNanos, maxNanos))));
   }
 
   private void reportProgress(String progress) {
