@@ -6,6 +6,8 @@ import dev.dcore.kernel.internal.store.limiter.LimiterMessages;
 import dev.dcore.kernel.internal.store.limiter.LimiterMessages.Command;
 import dev.dcore.kernel.internal.store.limiter.LimiterMessages.Peek;
 import dev.dcore.kernel.internal.store.limiter.LimiterMessages.Status;
+import dev.dcore.kernel.internal.store.limiter.LimiterMessages.Take;
+import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.RateLimiter;
 import dev.dcore.node.internal.context.OrderlyStop;
@@ -82,7 +84,19 @@ public final class Limiters {
     scheduleSweep();
   }
 
-  CompletableFuture<Status> submit(Command command) {
+  /// Sends the take again if the connection broke. At worst, the first one has wasted its permits.
+  CompletableFuture<Status> take(Take take) {
+    long retryUntilNanos = scheduler.nanoTime() + Group.TIMEOUT.toNanos() / 2;
+    return submit(take)
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.INDETERMINATE
+                        && scheduler.nanoTime() - retryUntilNanos < 0
+                    ? submit(take)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Status> submit(Command command) {
     return explained(attempt(() -> machine.submit(command, Status.class)));
   }
 

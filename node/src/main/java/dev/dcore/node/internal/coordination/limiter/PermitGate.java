@@ -215,7 +215,7 @@ final class PermitGate {
     lock.unlock();
     try {
       var _ =
-          (peeks ? limiters.peek(new Peek(name, declared)) : limiters.submit(take))
+          (peeks ? limiters.peek(new Peek(name, declared)) : limiters.take(take))
               .whenComplete((status, failure) -> onAnswer(take, nowNanos, status, failure));
     } finally {
       lock.lock();
