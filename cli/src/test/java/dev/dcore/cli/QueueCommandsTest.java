@@ -106,6 +106,7 @@ class QueueCommandsTest {
     assertEquals(List.of("ann one", "ann two"), Files.readAllLines(done));
     assertFalse(doctor().contains("hold back"));
     run("put", "keyed", "x", "--key", "a\tb").is(1, "a job's key must");
+    run("put", "keyed", "x", "--key", "").is(2, "a job's key must not be empty");
   }
 
   private static String doctor() {

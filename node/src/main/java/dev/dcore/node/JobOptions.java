@@ -33,7 +33,12 @@ public record JobOptions(String id, Duration delay, int attempts, String key) {
   ///
   /// A job that is delayed or waits for a retry holds back the later jobs of its key. So does a
   /// dead job, until it is retried, deleted or replaced.
+  ///
+  /// @throws IllegalArgumentException if the key is empty, which would leave the job unordered
   public JobOptions withKey(String newKey) {
+    if (newKey.isEmpty()) {
+      throw new IllegalArgumentException("a job's key must not be empty");
+    }
     return new JobOptions(id, delay, attempts, newKey);
   }
 

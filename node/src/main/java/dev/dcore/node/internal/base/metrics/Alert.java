@@ -133,7 +133,7 @@ public enum Alert {
       0,
       of(Metric.QUEUE_JOBS, "dead").above(0),
       "queues hold dead jobs ({value}), which have used up their attempts",
-      "find them with `dcore queue list`, then run `dcore queue retry` or `dcore queue delete`"),
+      "find them with `dcore queue list`, then run `dcore queue retry QUEUE --dead`, or delete them"),
   SCHEDULE_FAILED(
       WARNING,
       0,

@@ -66,8 +66,9 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
 
   private Added put(Put put) throws RequestRefused {
     String id = Objects.requireNonNullElse(put.id(), "");
-    String key = Objects.requireNonNullElse(put.key(), "");
-    JobOptions options = new JobOptions(id, put.delay(), put.attempts(), key);
+    String key = put.key();
+    JobOptions plain = new JobOptions(id, put.delay(), put.attempts());
+    JobOptions options = key == null ? plain : plain.withKey(key);
     QueueAnswer.Added added = await(queue(put.queue()).add(put.body(), options));
     return new Added(store.origin(), put.queue(), added.number(), added.added());
   }

@@ -139,7 +139,7 @@ public final class ClusterChecks {
           Finding.note(
               "queues",
               ("dead jobs hold back %s in the queue \"%s\"%s: find them with `dcore queue list"
-                      + " QUEUE --dead`, then run `dcore queue retry` or `dcore queue delete`")
+                      + " QUEUE --dead`, then run `dcore queue retry QUEUE --dead`, or delete them")
                   .formatted(Words.count(keys, "key"), first, others)));
     }
   }
