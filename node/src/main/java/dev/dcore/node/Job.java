@@ -67,8 +67,9 @@ public abstract class Job<T> {
   /// [Dcore#schedule] for work that recurs at fixed times. A plain `put` would not work, because
   /// the queue treats the ID of a completed job as a duplicate.
   ///
-  /// The successor also inherits this job's key, and runs before the key's other jobs. It keeps
-  /// those fields of this job that the program's class lacks.
+  /// The successor also inherits this job's key, and runs before the key's other jobs. Those wait
+  /// during its delay too, and never run if every job has a successor. The successor keeps the
+  /// fields of this job that the program's class lacks.
   ///
   /// Do not call [#ackIn] before this method. Calling it afterwards has no effect.
   ///
@@ -80,7 +81,9 @@ public abstract class Job<T> {
     throw new UnsupportedOperationException("continueIn");
   }
 
-  /// Returns the job to the queue for its next attempt.
+  /// Returns the job to the queue for its next attempt. After this method or [#giveBack], a handler
+  /// can return at once: its worker waits for the result, and treats a failure like an exception of
+  /// the handler.
   ///
   /// @param delay how long until a worker may take the job again
   /// @return false if this worker no longer holds the job; see [#ack]
@@ -97,8 +100,7 @@ public abstract class Job<T> {
   public abstract CompletableFuture<Boolean> giveBack();
 
   /// Postpones the job without counting the attempt, for example because a rate limit is reached.
-  /// The job keeps its place among the jobs with its key. A handler can return at once: its worker
-  /// waits for the result, and treats a failure like an exception of the handler.
+  /// The job keeps its place among the jobs with its key.
   ///
   /// @param delay how long until a worker may take the job again
   /// @return false if this worker no longer holds the job; see [#ack]

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -599,14 +600,25 @@ abstract class DcoreContract {
 
   @Test
   void jobIsNotAcknowledgedIfItsHandlerFailsToPostponeIt() throws Exception {
-    JobQueue<String> queue = at(1).queue(own("postponed"), String.class);
+    assertNotAcknowledged("postponed", job -> job.giveBack(Duration.ofDays(1_000)));
+  }
+
+  @Test
+  void jobIsNotAcknowledgedIfItsHandlerFailsToReleaseIt() throws Exception {
+    assertNotAcknowledged("unreleased", job -> job.release(Duration.ofDays(1_000)));
+    assertNotAcknowledged("unreported", job -> job.release(Duration.ofDays(1_000), "why"));
+  }
+
+  private void assertNotAcknowledged(
+      String name, Function<Job<String>, CompletableFuture<Boolean>> refusedCall) throws Exception {
+    JobQueue<String> queue = at(1).queue(own(name), String.class);
     long number = queue.put("postponed", JobOptions.DEFAULT.withAttempts(1)).get();
     var _ = queue.put("last").get();
     BlockingQueue<String> reached = new LinkedBlockingQueue<>();
     JobHandler<String> handler =
         (body, job) -> {
           if (job.number() == number) {
-            var _ = job.giveBack(Duration.ofDays(1_000));
+            var _ = refusedCall.apply(job);
           } else {
             reached.add(body);
           }

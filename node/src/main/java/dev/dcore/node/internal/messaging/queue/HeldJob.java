@@ -26,7 +26,9 @@ public final class HeldJob<T> extends Job<T> {
 
   private final StoredQueue<T> queue;
   private final TakenJob job;
-  private volatile @Nullable CompletableFuture<Boolean> postponement;
+
+  /// The last call that returns the job to its queue.
+  private volatile @Nullable CompletableFuture<Boolean> lastReturn;
 
   HeldJob(StoredQueue<T> queue, TakenJob job) {
     this.queue = queue;
@@ -132,30 +134,33 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public CompletableFuture<Boolean> release(Duration delay) {
-    return queue.release(receipt(), delay);
+    return tracked(queue.release(receipt(), delay));
   }
 
   @Override
   public CompletableFuture<Boolean> release(Duration delay, String failure) {
-    return queue.release(receipt(), delay, failure);
+    return tracked(queue.release(receipt(), delay, failure));
   }
 
   @Override
   public CompletableFuture<Boolean> giveBack() {
-    return queue.giveBack(receipt(), Duration.ZERO);
+    return giveBack(Duration.ZERO);
   }
 
   @Override
   public CompletableFuture<Boolean> giveBack(Duration delay) {
-    CompletableFuture<Boolean> call = queue.giveBack(receipt(), delay);
-    postponement = call;
+    return tracked(queue.giveBack(receipt(), delay));
+  }
+
+  private CompletableFuture<Boolean> tracked(CompletableFuture<Boolean> call) {
+    lastReturn = call;
     return call.copy();
   }
 
-  /// Throws if the handler tried in vain to postpone the job. Its worker would otherwise
+  /// Throws if the handler failed to release the job or give it back. Its worker would otherwise
   /// acknowledge a job that has not run.
-  void awaitPostponement() throws DcoreException, InterruptedException {
-    CompletableFuture<Boolean> call = postponement;
+  void awaitReturn() throws DcoreException, InterruptedException {
+    CompletableFuture<Boolean> call = lastReturn;
     if (call != null) {
       boolean _ = Dcore.await(call);
     }

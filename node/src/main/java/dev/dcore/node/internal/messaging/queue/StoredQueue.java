@@ -136,7 +136,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
         return false;
       }
       handler.handle(body, job);
-      job.awaitPostponement();
+      job.awaitReturn();
       return true;
     } finally {
       HeldJob.CURRENT.remove();
