@@ -4,7 +4,6 @@ import dev.dcore.kernel.annotations.Api;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BiConsumer;
 
 /// Values of one type, stored under the keys with one prefix. [TextKeyValues#records] returns it.
 /// All keys that its methods take and return omit that prefix. Thread-safe.
@@ -32,7 +31,7 @@ public abstract class Records<T> {
 
   /// Streams the records whose keys begin with `prefix`, like [TextKeyValues#forEach]. If a record
   /// is unreadable, the call fails after it has visited all others.
-  public abstract void forEach(String prefix, BiConsumer<String, T> action)
+  public abstract void forEach(String prefix, TextKeyValues.Action<T> action)
       throws GroupFailed, InterruptedException;
 
   /// Reads a record in a transaction, like [TextTransaction#get].

@@ -5,7 +5,6 @@ import dev.dcore.node.internal.base.Fakes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BiConsumer;
 
 /// The key-value store, with strings as keys and values. [Dcore#keyValues] returns it. Reads and
 /// writes are linearizable. In UTF-8, a key has 1 to 1,024 bytes and a value at most 512 KiB.
@@ -54,13 +53,20 @@ public abstract class TextKeyValues {
   public abstract SortedMap<String, String> list(String prefix)
       throws GroupFailed, InterruptedException;
 
+  /// What [#forEach] and [Records#forEach] do with each key.
+  @FunctionalInterface
+  public interface Action<V> {
+    /// Handles one key. An exception ends the listing, and propagates.
+    void accept(String key, V value) throws GroupFailed, InterruptedException;
+  }
+
   /// Passes each key with this prefix and its value to `action`, in key order. Like [#list], it
   /// reads one snapshot, but holds only one page of it in memory. The action may write to the
   /// store.
   ///
   /// @throws GroupFailed with [dev.dcore.kernel.errors.ErrorCode#COMPACTED] if the snapshot leaves
   ///   the store's history before the last page is read. The action has then seen only some keys
-  public void forEach(String prefix, BiConsumer<String, String> action)
+  public void forEach(String prefix, Action<String> action)
       throws GroupFailed, InterruptedException {
     throw Fakes.notOverridden(this);
   }

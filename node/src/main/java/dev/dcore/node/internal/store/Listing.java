@@ -10,8 +10,6 @@ import dev.dcore.node.internal.base.Texts;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /// A copy of all keys with a given prefix, and their values, at one revision. The keys are read in
 /// pages. The listing starts over if its revision is compacted before the last page.
@@ -45,31 +43,35 @@ public record Listing(SortedMap<String, String> keys, long revision) {
   private static Listing readOnce(KeyValues store, byte[] prefix)
       throws ExecutionException, InterruptedException {
     SortedMap<String, String> keys = new TreeMap<>();
-    Consumer<KvItem> put = item -> keys.put(Texts.of(item.key()), Texts.of(item.value()));
-    return new Listing(keys, visit(store, prefix, ReadLevel.LINEARIZABLE, put));
+    Visitor<RuntimeException> put =
+        item -> {
+          keys.put(Texts.of(item.key()), Texts.of(item.value()));
+          return true;
+        };
+    return new Listing(keys, visitWhile(store, prefix, ReadLevel.LINEARIZABLE, put));
+  }
+
+  interface Visitor<X extends Exception> {
+    /// Returns whether to continue.
+    boolean visit(KvItem item) throws InterruptedException, X;
   }
 
   /// Passes each key with the prefix to the visitor, all of one revision, which it returns.
-  static long visit(KeyValues store, byte[] prefix, ReadLevel level, Consumer<KvItem> visitor)
-      throws ExecutionException, InterruptedException {
-    return visitWhile(
-        store,
-        prefix,
-        level,
-        item -> {
-          visitor.accept(item);
-          return true;
-        });
-  }
-
-  /// Like [#visit], but stops once the visitor returns false.
-  static long visitWhile(KeyValues store, byte[] prefix, ReadLevel level, Predicate<KvItem> visitor)
-      throws ExecutionException, InterruptedException {
+  static <X extends Exception> long visitWhile(
+      KeyValues store, byte[] prefix, ReadLevel level, Visitor<X> visitor)
+      throws ExecutionException, InterruptedException, X {
     KvAnswer.Found page = store.list(prefix, null, PAGE_KEYS, level).get();
     long revision = page.revision();
-    while (page.items().stream().allMatch(visitor) && page.more()) {
+    while (true) {
+      for (KvItem item : page.items()) {
+        if (!visitor.visit(item)) {
+          return revision;
+        }
+      }
+      if (!page.more()) {
+        return revision;
+      }
       page = store.listAt(prefix, page.items().getLast().key(), PAGE_KEYS, revision).get();
     }
-    return revision;
   }
 }

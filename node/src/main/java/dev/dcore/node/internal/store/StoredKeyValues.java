@@ -312,7 +312,7 @@ public final class StoredKeyValues extends KeyValues {
   private long countAll() throws IOException, InterruptedException {
     try {
       long[] keys = {0};
-      long _ = Listing.visit(this, new byte[0], ReadLevel.LOCAL, _ -> keys[0]++);
+      long _ = Listing.visitWhile(this, new byte[0], ReadLevel.LOCAL, _ -> ++keys[0] > 0);
       return keys[0];
     } catch (ExecutionException e) {
       throw new IOException(Failures.causeOf(e).getMessage(), e);

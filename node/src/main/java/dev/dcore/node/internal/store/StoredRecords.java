@@ -5,6 +5,7 @@ import dev.dcore.kernel.internal.store.StoreTransaction.TimeToLive;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Records;
+import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.TextTransaction;
 import dev.dcore.node.internal.base.Failures;
 import dev.dcore.node.internal.base.Texts;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /// Implements [Records]. Every write reads its key in the same transaction, so it keeps the unknown
 /// fields of exactly the value that it replaces.
@@ -56,17 +56,20 @@ public final class StoredRecords<T> extends Records<T> {
   }
 
   @Override
-  public void forEach(String prefix, BiConsumer<String, T> action)
+  public void forEach(String prefix, TextKeyValues.Action<T> action)
       throws GroupFailed, InterruptedException {
     List<GroupFailed> firstFailure = new ArrayList<>();
     store.stream(
         full(prefix),
         (key, bytes) -> {
+          T value;
           try {
-            action.accept(key.substring(base.length()), decode(key, bytes));
+            value = decode(key, bytes);
           } catch (GroupFailed e) {
             boolean _ = firstFailure.isEmpty() && firstFailure.add(e);
+            return;
           }
+          action.accept(key.substring(base.length()), value);
         });
     if (!firstFailure.isEmpty()) {
       throw firstFailure.getFirst();

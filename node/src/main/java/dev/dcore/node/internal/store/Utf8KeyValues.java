@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -96,20 +95,22 @@ public final class Utf8KeyValues extends TextKeyValues {
   }
 
   @Override
-  public void forEach(String prefix, BiConsumer<String, String> action)
+  public void forEach(String prefix, Action<String> action)
       throws GroupFailed, InterruptedException {
     stream(prefix, (key, value) -> action.accept(key, Texts.of(value)));
   }
 
-  void stream(String prefix, BiConsumer<String, byte[]> action)
-      throws GroupFailed, InterruptedException {
+  void stream(String prefix, Action<byte[]> action) throws GroupFailed, InterruptedException {
     try {
       long _ =
-          Listing.visit(
+          Listing.visitWhile(
               store,
               Texts.utf8(prefix),
               ReadLevel.LINEARIZABLE,
-              item -> action.accept(Texts.of(item.key()), item.value()));
+              item -> {
+                action.accept(Texts.of(item.key()), item.value());
+                return true;
+              });
     } catch (ExecutionException e) {
       throw ErrorCode.of(e) == ErrorCode.COMPACTED
           ? new GroupFailed(

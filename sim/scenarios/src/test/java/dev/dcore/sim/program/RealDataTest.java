@@ -375,6 +375,25 @@ final class RealDataTest {
   }
 
   @Test
+  void anActionMayWriteAndItsFailureEndsTheListing() throws Exception {
+    TextKeyValues store = store(false);
+    Records<Cart> carts = store.records("carts/", Cart.class);
+    carts.put("ann", new Cart(1, null));
+    carts.put("bob", new Cart(2, null));
+    TextKeyValues.Action<Cart> fails =
+        (key, _) -> {
+          carts.delete(key);
+          throw new GroupFailed(ErrorCode.CONFLICT, "on purpose");
+        };
+
+    failure(ErrorCode.CONFLICT, () -> carts.forEach("", fails));
+    assertEquals(List.of("carts/bob"), List.copyOf(store.list("carts/").keySet()));
+
+    store.forEach("carts/", (key, _) -> store.delete(key));
+    assertTrue(store.list("carts/").isEmpty());
+  }
+
+  @Test
   void recordsUseTheCodecOfTheirClientEvenIfItIsBinary() throws Exception {
     Node node = LocalCluster.start(1, NodeBuilder::admin).node(1);
     Codec gzip = Codec.compressing(Codec.JSON_RECORDS, 10);
