@@ -241,7 +241,7 @@ class DashboardTest {
     cluster.client("n1").post("/v1/queue/put", "queue", "<b>reports", "delay", 3_600_000);
     open(cluster.page("n4"));
     tab.await(
-        "/<b>reports\\s+1\\s+1\\s+0\\s+0\\s+\\d+ s/"
+        "/<b>reports\\s+1\\s+0\\s+1\\s+0\\s+0\\s+\\d+ s/"
             + ".test(document.querySelector('#queue-rows').innerText)");
   }
 

@@ -29,16 +29,28 @@ class QueueMetricsTest {
       var taken = Dcore.await(mails.take(1, Duration.ofSeconds(30), Duration.ZERO));
       Dcore.await(taken.getFirst().release(Duration.ZERO));
       Thread.sleep(Duration.ofSeconds(30));
-      Dcore.await(mails.put("waits"));
+      Dcore.await(mails.put("waits", JobOptions.DEFAULT.withKey("ann")));
+      Dcore.await(mails.put("is held back", JobOptions.DEFAULT.withKey("ann")));
       Thread.sleep(Duration.ofMinutes(2));
 
       Map<String, Double> atLeader = gauges(cluster.node(cluster.leader()));
       assertEquals(120, atLeader.getOrDefault("oldest.age mails", 0.0), 1);
       assertEquals(1, atLeader.get("backlog mails waiting"));
+      assertEquals(1, atLeader.get("backlog mails held_back"));
       assertEquals(1, atLeader.get("dead mails"));
       assertEquals(1, atLeader.get("jobs dead"));
       assertEquals(
-          Map.of("jobs waiting", 1.0, "jobs delayed", 0.0, "jobs taken", 0.0, "jobs dead", 1.0),
+          Map.of(
+              "jobs waiting",
+              1.0,
+              "jobs held_back",
+              1.0,
+              "jobs delayed",
+              0.0,
+              "jobs taken",
+              0.0,
+              "jobs dead",
+              1.0),
           gauges(cluster.node(cluster.leader() % 3 + 1)));
     }
   }
@@ -63,7 +75,7 @@ class QueueMetricsTest {
       Map<String, Double> gauges = gauges(node);
       assertEquals(30, gauges.getOrDefault("oldest.age zebra", 0.0), 1);
       assertEquals(1_201 - 50, gauges.get("backlog * waiting"));
-      assertEquals(51 * 6 + 4, gauges.size());
+      assertEquals(51 * 7 + 5, gauges.size());
     }
   }
 

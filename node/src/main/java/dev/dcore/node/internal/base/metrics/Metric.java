@@ -153,22 +153,22 @@ public enum Metric {
       GAUGE,
       "dcore.queue.jobs",
       "",
-      "Jobs in all queues, by state: `waiting`, `delayed`, `taken` (in flight) or `dead` (out of"
-          + " attempts).",
+      "Jobs in all queues, by state: `waiting`, `held_back` (behind a job with the same key),"
+          + " `delayed`, `taken` (in flight) or `dead` (out of attempts).",
       "state"),
   QUEUE_BACKLOG(
       GAUGE,
       "dcore.queue.backlog",
       "jobs",
-      "A queue's jobs, by state: `waiting`, `delayed` or `taken`. Only the leader reports on"
-          + " queues: on the 50 worst by name, and on the others together as `*`.",
+      "A queue's jobs, by state: `waiting`, `held_back`, `delayed` or `taken`. Only the leader"
+          + " reports on queues: on the 50 worst by name, and on the others together as `*`.",
       "queue",
       "state"),
   QUEUE_OLDEST_AGE(
       GAUGE,
       "dcore.queue.oldest.age",
       "seconds",
-      "Time since the put of a queue's oldest job that waits, runs or is being retried.",
+      "Time since a queue's oldest unfinished job first became due. Dead jobs do not count.",
       "queue"),
   QUEUE_DEAD(GAUGE, "dcore.queue.dead", "jobs", "A queue's dead jobs.", "queue"),
   QUEUE_PARTIAL(

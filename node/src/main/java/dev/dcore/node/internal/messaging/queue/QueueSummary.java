@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record QueueSummary(
     @Field("The queue's name, or `*` for all queues that are not listed.") String queue,
     long waiting,
+    @Field("The jobs behind an earlier job of their key. They do not count as waiting.")
+        long heldBack,
     long delayed,
     long taken,
     long dead,
@@ -25,7 +27,7 @@ public record QueueSummary(
         @Nullable Duration oldest,
     @Field("Whether counting stopped at its limit, so that the counts are lower bounds.")
         boolean partial) {
-  /// Users can create any number of queues, and each name is six series in a metrics database.
+  /// Users can create any number of queues, and each name is seven series in a metrics database.
   static final int NAMED_MAX = 50;
 
   static final String OTHERS = "*";
@@ -35,7 +37,7 @@ public record QueueSummary(
       Stream.<Comparator<QueueSummary>>of(
               Comparator.comparingLong(QueueSummary::dead),
               Comparator.comparing(it -> Objects.requireNonNullElse(it.oldest, Duration.ZERO)),
-              Comparator.comparingLong(it -> it.waiting + it.delayed + it.taken))
+              Comparator.comparingLong(it -> it.waiting + it.heldBack + it.delayed + it.taken))
           .map(Comparator::reversed)
           .toList();
 
@@ -48,7 +50,14 @@ public record QueueSummary(
       Duration age = hasAges ? Duration.ofNanos(answer.oldestAgeNanos().get(all.size())) : null;
       all.add(
           new QueueSummary(
-              it.queue(), it.waiting(), it.delayed(), it.taken(), it.dead(), age, it.partial()));
+              it.queue(),
+              it.waiting() - it.heldBack(),
+              it.heldBack(),
+              it.delayed(),
+              it.taken(),
+              it.dead(),
+              age,
+              it.partial()));
     }
     // A queue that is itself named `*` counts among the others, so that no name appears twice.
     List<QueueSummary> candidates = all.stream().filter(it -> !it.queue.equals(OTHERS)).toList();
@@ -60,7 +69,7 @@ public record QueueSummary(
     }
     var others = all.stream().filter(it -> !named.contains(it)).reduce(QueueSummary::plus);
     // Adding nothing renames a single queue.
-    var nothing = new QueueSummary(OTHERS, 0, 0, 0, 0, null, false);
+    var nothing = new QueueSummary(OTHERS, 0, 0, 0, 0, 0, null, false);
     return Stream.concat(named.stream(), others.map(nothing::plus).stream()).toList();
   }
 
@@ -68,6 +77,7 @@ public record QueueSummary(
     return new QueueSummary(
         OTHERS,
         waiting + other.waiting,
+        heldBack + other.heldBack,
         delayed + other.delayed,
         taken + other.taken,
         dead + other.dead,

@@ -322,6 +322,7 @@ final class Readings {
   private void queue(QueueSummary summary) {
     String name = summary.queue();
     add(Metric.QUEUE_BACKLOG, summary.waiting(), name, "waiting");
+    add(Metric.QUEUE_BACKLOG, summary.heldBack(), name, "held_back");
     add(Metric.QUEUE_BACKLOG, summary.delayed(), name, "delayed");
     add(Metric.QUEUE_BACKLOG, summary.taken(), name, "taken");
     add(Metric.QUEUE_DEAD, summary.dead(), name);
@@ -334,7 +335,8 @@ final class Readings {
 
   private void jobs(QueueAnswer.@Nullable Queues queues) {
     if (queues != null) {
-      jobs("waiting", queues, QueueAnswer.Counts::waiting);
+      jobs("waiting", queues, it -> it.waiting() - it.heldBack());
+      jobs("held_back", queues, QueueAnswer.Counts::heldBack);
       jobs("delayed", queues, QueueAnswer.Counts::delayed);
       jobs("taken", queues, QueueAnswer.Counts::taken);
       jobs("dead", queues, QueueAnswer.Counts::dead);

@@ -343,10 +343,10 @@ function queues() {
   byId('queues').hidden = known.length === 0 && !failure;
   byId('queue-table').hidden = known.length === 0;
   const make = () => el('tr', {}, el('td', {}, own('')),
-    ...['', ' wide', ' wide', '', ''].map(more => el('td', { class: `number${more}` })));
+    ...['', ' wide', ' wide', ' wide', '', ''].map(more => el('td', { class: `number${more}` })));
   keyed(byId('queue-rows'), known, each => each.queue, make, (row, each) => {
     sayName(row.cells[0].firstChild, each.queue);
-    const counts = [each.waiting, each.delayed, each.taken, each.dead]
+    const counts = [each.waiting, each.heldBack, each.delayed, each.taken, each.dead]
       .map(jobs => whole(jobs) + (each.partial ? '+' : ''));
     [...counts, each.oldestMillis ? span(each.oldestMillis) : '–']
       .forEach((text, index) => say(row.cells[index + 1], text));

@@ -40,7 +40,7 @@ class QueueSummaryTest {
     }
 
     assertEquals(
-        List.of(new QueueSummary("*", 2, 0, 0, 9, Duration.ofSeconds(9), false)),
+        List.of(new QueueSummary("*", 2, 0, 0, 0, 9, Duration.ofSeconds(9), false)),
         worst().stream().filter(it -> it.queue().equals("*")).toList());
   }
 
@@ -52,13 +52,20 @@ class QueueSummaryTest {
 
     assertEquals(
         List.of(
-            new QueueSummary("mails", 1, 0, 0, 0, null, false),
-            new QueueSummary("*", 2, 0, 0, 0, null, false)),
+            new QueueSummary("mails", 1, 0, 0, 0, 0, null, false),
+            new QueueSummary("*", 2, 0, 0, 0, 0, null, false)),
         worst());
   }
 
+  @Test
+  void heldBackJobsDoNotCountAsWaiting() {
+    counts.add(new QueueAnswer.Counts("*", 7, 0, 0, 0, false, 5, 0));
+
+    assertEquals(List.of(new QueueSummary("*", 2, 5, 0, 0, 0, null, false)), worst());
+  }
+
   private void add(String queue, int waiting, int dead, long ageSeconds) {
-    counts.add(new QueueAnswer.Counts(queue, waiting, 0, 0, dead, false));
+    counts.add(new QueueAnswer.Counts(queue, waiting, 0, 0, dead, false, 0, 0));
     ages.add(Duration.ofSeconds(ageSeconds).toNanos());
   }
 
