@@ -51,7 +51,7 @@ public sealed interface QueueAnswer {
   ///
   /// @param more whether there are further queues
   /// @param oldestAgeNanos for each queue, the age of its oldest pending job, or 0 if it has none.
-  ///   Release 0.7 sends no ages
+  ///   It is empty unless the question asks for ages, and from release 0.7
   /// @hidden
   @Internal
   record Queues(List<Counts> queues, boolean more, List<Long> oldestAgeNanos)
@@ -88,10 +88,5 @@ public sealed interface QueueAnswer {
       int dead,
       boolean partial,
       int heldBack,
-      int deadKeys) {
-    /// Creates the counts of a queue whose jobs have no keys.
-    public Counts(String queue, int waiting, int delayed, int taken, int dead, boolean partial) {
-      this(queue, waiting, delayed, taken, dead, partial, 0, 0);
-    }
-  }
+      int deadKeys) {}
 }

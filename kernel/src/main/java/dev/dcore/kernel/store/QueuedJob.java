@@ -16,6 +16,8 @@ import dev.dcore.kernel.annotations.Internal;
 ///   holds it
 /// @param key the key that orders the job among others, or an empty string
 /// @param heldBack whether an earlier job with the same key is unfinished
+/// @param firstDueNanos when the job first became due, or 0 if that is the time of the put or,
+///   before the first attempt, `dueNanos`
 @Api
 public record QueuedJob(
     long number,
@@ -27,20 +29,8 @@ public record QueuedJob(
     long dueNanos,
     long taken,
     String key,
-    boolean heldBack) {
-  /// Creates a job without a key.
-  public QueuedJob(
-      long number,
-      String id,
-      byte[] body,
-      int attempts,
-      int attemptsMax,
-      long putNanos,
-      long dueNanos,
-      long taken) {
-    this(number, id, body, attempts, attemptsMax, putNanos, dueNanos, taken, "", false);
-  }
-
+    boolean heldBack,
+    long firstDueNanos) {
   /// The state of a job at a given time.
   public enum State {
     /// The job is ready for a worker.
@@ -82,13 +72,43 @@ public record QueuedJob(
     return !key.isEmpty();
   }
 
+  /// Returns the time from which the job's age counts: the end of the delay that it was put with.
+  ///
+  /// @hidden
+  @Internal
+  public long startNanos() {
+    if (firstDueNanos != 0) {
+      return firstDueNanos;
+    }
+    return attempts > 0 ? putNanos : dueNanos;
+  }
+
+  /// Returns a copy whose age counts from this time.
+  ///
+  /// @hidden
+  @Internal
+  public QueuedJob withStart(long atNanos) {
+    return new QueuedJob(
+        number, id, body, attempts, attemptsMax, putNanos, dueNanos, taken, key, heldBack, atNanos);
+  }
+
   /// Returns a copy with other values for the fields that never change.
   ///
   /// @hidden
   @Internal
   public QueuedJob withContent(String newId, String newKey, byte[] newBody) {
     return new QueuedJob(
-        number, newId, newBody, attempts, attemptsMax, putNanos, dueNanos, taken, newKey, heldBack);
+        number,
+        newId,
+        newBody,
+        attempts,
+        attemptsMax,
+        putNanos,
+        dueNanos,
+        taken,
+        newKey,
+        heldBack,
+        firstDueNanos);
   }
 
   /// Returns a copy that a worker holds until `untilNanos`. This counts as one attempt.
@@ -133,6 +153,16 @@ public record QueuedJob(
 
   private QueuedJob progressed(int newAttempts, long newDueNanos, long newTaken) {
     return new QueuedJob(
-        number, id, body, newAttempts, attemptsMax, putNanos, newDueNanos, newTaken, key, false);
+        number,
+        id,
+        body,
+        newAttempts,
+        attemptsMax,
+        putNanos,
+        newDueNanos,
+        newTaken,
+        key,
+        false,
+        firstDueNanos);
   }
 }

@@ -44,7 +44,7 @@ class QueueModelTest {
       position = 0;
       combines = false;
       List<QueuedJob> taken =
-          new ArrayList<>(List.of(new QueuedJob(9, "", new byte[0], 0, 1, 0, 0, 9)));
+          new ArrayList<>(List.of(new QueuedJob(9, "", new byte[0], 0, 1, 0, 0, 9, "", false, 0)));
       for (int i = 0; i < COMMANDS; i++) {
         if (i == COMMANDS / 2) {
           jobs.allow(6);
@@ -92,7 +92,17 @@ class QueueModelTest {
       case QueueCommand.Put put -> {
         set(
             new QueuedJob(
-                position, "", put.body(), 0, put.attemptsMax(), now, now + put.delayNanos(), 0));
+                position,
+                "",
+                put.body(),
+                0,
+                put.attemptsMax(),
+                now,
+                now + put.delayNanos(),
+                0,
+                "",
+                false,
+                0));
         yield new QueueAnswer.Added(position, true);
       }
       case QueueCommand.Take take -> take(take);

@@ -13,7 +13,7 @@ public final class QueueSamples {
   private static final long SECOND = 1_000_000_000;
   private static final byte[] BODY = {'j', 0, 'b'};
   private static final QueuedJob JOB =
-      new QueuedJob(300, "order-7", BODY, 2, 5, SECOND, 31 * SECOND, 305);
+      new QueuedJob(300, "order-7", BODY, 2, 5, SECOND, 31 * SECOND, 305, "", false, 0);
 
   private QueueSamples() {}
 
@@ -39,19 +39,21 @@ public final class QueueSamples {
     Map<String, QueueQuestion> all = new LinkedHashMap<>();
     all.put("jobs", new QueueQuestion.Jobs("jobs", true, BODY, 300));
     all.put("failures", new QueueQuestion.Failures("jobs", List.of(300L, 301L)));
-    all.put("queues", new QueueQuestion.Queues("jobs", 300));
+    all.put("queues", new QueueQuestion.Queues("jobs", 300, false));
+    all.put("queues-with-ages", new QueueQuestion.Queues("jobs", 300, true));
     return all;
   }
 
   public static Map<String, QueueAnswer> answers() {
-    QueueAnswer.Counts counts = new QueueAnswer.Counts("jobs", 1, 2, 3, 4, true);
+    QueueAnswer.Counts counts = new QueueAnswer.Counts("jobs", 1, 2, 3, 4, true, 0, 0);
     Map<String, QueueAnswer> all = new LinkedHashMap<>();
     all.put("added", new QueueAnswer.Added(300, true));
     all.put("taken", new QueueAnswer.Taken(SECOND, List.of(JOB, JOB), 2 * SECOND, false));
     all.put("changed", new QueueAnswer.Changed(3));
     all.put("jobs", new QueueAnswer.Jobs(SECOND, List.of(JOB, JOB), BODY));
-    var heldBack = new QueuedJob(300, "", BODY, 0, 5, SECOND, SECOND, 0, "ann", true);
+    var heldBack = new QueuedJob(300, "", BODY, 0, 5, SECOND, SECOND, 0, "ann", true, 0);
     all.put("keyed-jobs", new QueueAnswer.Jobs(SECOND, List.of(heldBack), BODY));
+    all.put("started-jobs", new QueueAnswer.Jobs(SECOND, List.of(JOB.withStart(2 * SECOND)), BODY));
     var keyed = new QueueAnswer.Counts("jobs", 7, 2, 3, 4, false, 6, 1);
     all.put("keyed-queues", new QueueAnswer.Queues(List.of(keyed), false, List.of()));
     all.put("queues", new QueueAnswer.Queues(List.of(counts, counts), true, List.of()));

@@ -69,7 +69,8 @@ final class RestoredJobs {
             .anyMatch(feature -> feature.startsWith(QueueMachine.NAME + "/"));
     for (String cursor = ""; more; ) {
       var page =
-          (QueueAnswer.Queues) ask(state, new QueueQuestion.Queues(cursor, Integer.MAX_VALUE));
+          (QueueAnswer.Queues)
+              ask(state, new QueueQuestion.Queues(cursor, Integer.MAX_VALUE, false));
       for (QueueAnswer.Counts counts : page.queues()) {
         cursor = counts.queue();
         releases.addAll(releases(state, cursor));

@@ -82,6 +82,9 @@ public final class StoreVersion {
   /// A job may have a key.
   public static final int JOB_KEYS = 8;
 
+  /// A job remembers when it first became due.
+  public static final int JOB_START = 8;
+
   /// A retry of a delayed job ends its delay.
   public static final int DELAYED_JOB_RETRIED = 8;
 

@@ -66,7 +66,7 @@ final class GroupRestartTest {
 
     crashAndStart();
 
-    QueueQuestion all = new QueueQuestion.Queues("", 1);
+    QueueQuestion all = new QueueQuestion.Queues("", 1, false);
     byte[] said = ask(QueueMachine.NAME, QueueMessages.QUESTIONS.encode(all));
     var queues = assertInstanceOf(QueueAnswer.Queues.class, QueueMessages.ANSWERS.decode(said));
     assertEquals(1, queues.queues().getFirst().waiting());

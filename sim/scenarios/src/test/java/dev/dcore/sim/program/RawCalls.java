@@ -139,7 +139,7 @@ final class RawCalls {
         List.of(
             new QueueQuestion.Jobs(name, false, new byte[0], 1),
             new QueueQuestion.Failures(name, List.of(1L)),
-            new QueueQuestion.Queues("", 1))) {
+            new QueueQuestion.Queues("", 1, false))) {
       add(each, Kind.ASK, QueueMachine.NAME, QueueMessages.QUESTIONS.encode(each));
       add(each, Kind.ASK_LEADER, QueueMachine.NAME, QueueMessages.QUESTIONS.encode(each));
     }

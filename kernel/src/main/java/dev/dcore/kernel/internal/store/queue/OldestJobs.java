@@ -1,7 +1,5 @@
 package dev.dcore.kernel.internal.store.queue;
 
-import dev.dcore.kernel.internal.base.Bytes;
-import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.store.NamedRules;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -10,59 +8,79 @@ import dev.dcore.kernel.store.QueuedJob;
 import dev.dcore.kernel.store.StateHistory;
 import java.util.List;
 
-/// Finds the age of each queue's oldest *pending* job: one that waits, runs, or is in a backoff
-/// between two attempts. A dead job is not pending, and neither is one whose first attempt is not
-/// due yet.
+/// Finds the age of each queue's oldest *pending* job: one that has been due, and is not dead.
 ///
-/// The age counts from the put, so a job that keeps failing grows old. The order index cannot tell
-/// that, because each attempt moves the job to its end. The search therefore reads the jobs by
-/// number, which is the order of their puts.
+/// The age counts from [QueuedJob#startNanos], so a job that keeps failing or is postponed grows
+/// old. The order index cannot tell that, because each attempt moves the job to its end. The search
+/// therefore reads the jobs by number, which is the order of their puts.
 final class OldestJobs {
-  /// The total size of the jobs that one query may skip. Reading them takes a few milliseconds.
-  static final int SKIPPED_BYTES_MAX = 4 << 20;
+  /// The total size of the jobs that one query searches. Reading them takes a few milliseconds.
+  static final int SEARCHED_BYTES_MAX = 4 << 20;
+
+  /// The total size of the jobs that one query reads, including those for its estimates.
+  private static final int READ_BYTES_MAX = 4 * SEARCHED_BYTES_MAX;
 
   /// Reading a job costs about as much as copying this many bytes of its body.
-  static final int JOB_BYTES = 1 << 10;
+  private static final int JOB_BYTES = 1 << 10;
 
-  private OldestJobs() {}
+  private final StateHistory state;
+  private final long nowNanos;
+  private long readBytes;
 
-  /// Returns the age for each queue, or 0 if it has no pending job.
-  ///
-  /// @param skippedBytesMax is divided among the queues. If a queue uses up its share, the age is
-  ///   that of the job that is delivered next, and thus a lower bound
-  static List<Long> ageNanos(
-      List<String> queues, StateHistory state, long nowNanos, int skippedBytesMax) {
-    return queues.stream()
-        .map(queue -> ageNanos(queue, state, nowNanos, skippedBytesMax / queues.size()))
-        .toList();
+  private OldestJobs(StateHistory state, long nowNanos) {
+    this.state = state;
+    this.nowNanos = nowNanos;
   }
 
-  private static long ageNanos(String queue, StateHistory state, long nowNanos, int bytesMax) {
+  /// Returns the age for each queue, or 0 if it has no pending job. Once the search has reached its
+  /// limit, the remaining ages are lower bounds.
+  static List<Long> ageNanos(List<String> queues, StateHistory state, long nowNanos) {
+    OldestJobs search = new OldestJobs(state, nowNanos);
+    return queues.stream().map(queue -> nowNanos - search.earliestStartNanos(queue)).toList();
+  }
+
+  private long earliestStartNanos(String queue) {
+    long earliest = nowNanos;
     KeyRange rest = KeyRange.ofPrefix(NamedRules.keys(QueueState.JOB, queue));
-    for (long bytes = 0; bytes <= bytesMax; ) {
+    while (readBytes <= SEARCHED_BYTES_MAX) {
       List<Entry> next = state.list(rest, 1, Order.ASCENDING);
       if (next.isEmpty()) {
-        return 0;
+        return earliest;
       }
-      QueuedJob job = jobAt(next.getFirst(), queue, state);
-      if (isPending(job, nowNanos)) {
-        return nowNanos - job.putNanos();
+      QueuedJob job = QueueState.current(state, queue, next.getFirst().value());
+      earliest = Math.min(earliest, examine(job));
+      if (earliest <= job.putNanos()) {
+        return earliest; // No job starts before its put.
       }
-      bytes += JOB_BYTES + job.body().length;
       rest = rest.after(next.getFirst().key());
     }
-    List<Entry> due = state.list(QueueState.due(queue, false, nowNanos), 1, Order.ASCENDING);
-    return due.isEmpty() ? 0 : nowNanos - jobAt(due.getFirst(), queue, state).putNanos();
+    return Math.min(earliest, estimatedStartNanos(queue));
   }
 
-  /// A job's key and its key in the order index both end with its number.
-  private static QueuedJob jobAt(Entry entry, String queue, StateHistory state) {
-    long number = Bytes.getLong(entry.key(), entry.key().length - Long.BYTES);
-    return Invariant.present(QueueState.find(state, queue, number), "an indexed job is missing");
+  /// Looks only at the first job in each range of the indexes that can hold pending jobs.
+  private long estimatedStartNanos(String queue) {
+    long earliest = nowNanos;
+    for (KeyRange range :
+        List.of(
+            QueueState.due(queue, false, nowNanos),
+            QueueState.notDue(queue, false, nowNanos),
+            QueueState.notDue(queue, true, nowNanos),
+            KeyRange.ofPrefix(JobKeys.heldBack(queue)))) {
+      for (Entry first : state.list(range, 1, Order.ASCENDING)) {
+        if (readBytes <= READ_BYTES_MAX) {
+          QueuedJob job = QueueState.stored(state, queue, JobKeys.number(first));
+          earliest = Math.min(earliest, examine(job));
+        } else if (QueueState.stateOf(first, nowNanos) == QueuedJob.State.WAITING) {
+          earliest = Math.min(earliest, QueueState.Place.of(first.key()).dueNanos());
+        }
+      }
+    }
+    return earliest;
   }
 
-  private static boolean isPending(QueuedJob job, long nowNanos) {
-    return job.state(nowNanos) != QueuedJob.State.DEAD
-        && (job.attempts() > 0 || job.dueNanos() <= nowNanos);
+  /// Charges for reading the job. Returns its start, or the current time if it is dead.
+  private long examine(QueuedJob job) {
+    readBytes += JOB_BYTES + job.body().length;
+    return job.state(nowNanos) == QueuedJob.State.DEAD ? nowNanos : job.startNanos();
   }
 }

@@ -229,7 +229,7 @@ public final class QueueMachine implements StateMachine, Metered {
     return new QueueAnswer.Queues(
         JobCounts.of(queues, state, nowNanos, COUNTED_MAX),
         !first.isEmpty(),
-        OldestJobs.ageNanos(queues, state, nowNanos, OldestJobs.SKIPPED_BYTES_MAX));
+        question.withAges() ? OldestJobs.ageNanos(queues, state, nowNanos) : List.of());
   }
 
   private static KeyRange after(String queue, KeyRange range) {

@@ -28,6 +28,7 @@ public final class QueueMessages {
           .number(8, QueuedJob::taken)
           .text(9, QueuedJob::key)
           .flag(10, QueuedJob::heldBack)
+          .number(11, QueuedJob::firstDueNanos)
           .build(
               in ->
                   new QueuedJob(
@@ -40,7 +41,8 @@ public final class QueueMessages {
                       in.number(7),
                       in.number(8),
                       in.text(9),
-                      in.flag(10)));
+                      in.flag(10),
+                      in.number(11)));
 
   private static final RecordCodec<QueueCommand.Put> PUT =
       RecordCodec.<QueueCommand.Put>of("put")

@@ -17,7 +17,8 @@ public sealed interface QueueQuestion {
   ///
   /// @param after the last name of the previous page; empty for the first page
   /// @param limit the maximum number of queues
-  record Queues(String after, int limit) implements QueueQuestion {}
+  /// @param withAges whether to find each queue's oldest job too, which reads jobs
+  record Queues(String after, int limit, boolean withAges) implements QueueQuestion {}
 
   /// Asks for the last failure of each of these jobs, which are given by number. Jobs beyond the
   /// maximum page size of a [Jobs] query are ignored.

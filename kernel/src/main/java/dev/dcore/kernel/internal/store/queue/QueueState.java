@@ -193,12 +193,12 @@ public final class QueueState {
     return found == null ? null : current(state, queue, found);
   }
 
-  private static QueuedJob stored(StateReader state, String queue, long number) {
+  static QueuedJob stored(StateReader state, String queue, long number) {
     return Invariant.present(find(state, queue, number), "an indexed job is missing");
   }
 
   /// Decodes a stored job and, for a large job, applies its separately stored progress.
-  private static QueuedJob current(StateReader state, String queue, byte[] record) {
+  static QueuedJob current(StateReader state, String queue, byte[] record) {
     QueuedJob job = QueueMessages.JOB.decodeOwn(record, "a job");
     byte[] progress = isLarge(job) ? state.get(progress(queue, job.number())) : null;
     return progress == null
@@ -321,7 +321,7 @@ public final class QueueState {
     int attemptsMax = Math.max(1, put.attemptsMax());
     boolean heldBack = !key.isEmpty() && !inheritsPlace && !keys.add(put.queue(), key, number);
     var job =
-        new QueuedJob(number, put.id(), put.body(), 0, attemptsMax, now, due, 0, key, heldBack);
+        new QueuedJob(number, put.id(), put.body(), 0, attemptsMax, now, due, 0, key, heldBack, 0);
     write(put.queue(), job.hasKey() && !heldBack ? asFirst(put.queue(), job) : job);
     return new QueueAnswer.Added(number, true);
   }
@@ -489,8 +489,15 @@ public final class QueueState {
     return new QueueAnswer.Changed(1);
   }
 
-  private void replace(String queue, QueuedJob from, QueuedJob to) {
+  private void replace(String queue, QueuedJob from, QueuedJob changed) {
     eraseOrder(queue, from);
+    // The start is stored only once the other fields no longer imply it. For most jobs they always
+    // do.
+    long start = Math.min(from.startNanos(), changed.dueNanos());
+    QueuedJob to =
+        start != changed.startNanos() && StoreVersion.of(state) >= StoreVersion.JOB_START
+            ? changed.withStart(start)
+            : changed;
     if (isLarge(to) && StoreVersion.of(state) >= StoreVersion.JOB_PROGRESS) {
       byte[] progress = QueueMessages.JOB.encode(to.withContent("", "", new byte[0]));
       var _ = state.overwrite(progress(queue, to.number()), progress);

@@ -32,8 +32,8 @@ class JobCountsTest {
 
     assertEquals(
         List.of(
-            new QueueAnswer.Counts("backlog", 64, 1, 1, 1, true),
-            new QueueAnswer.Counts("small", 30, 1, 1, 1, false)),
+            new QueueAnswer.Counts("backlog", 64, 1, 1, 1, true, 0, 0),
+            new QueueAnswer.Counts("small", 30, 1, 1, 1, false, 0, 0)),
         JobCounts.of(List.of("backlog", "small"), state.reader(), NOW, 100));
   }
 

@@ -65,7 +65,9 @@ class JobKeysTest {
   }
 
   private QueueAnswer.Counts counts() {
-    return jobs.ask(new QueueQuestion.Queues("", 9), QueueAnswer.Queues.class).queues().getFirst();
+    return jobs.ask(new QueueQuestion.Queues("", 9, false), QueueAnswer.Queues.class)
+        .queues()
+        .getFirst();
   }
 
   @ParameterizedTest
@@ -296,7 +298,8 @@ class JobKeysTest {
 
   private static long charge(String key, boolean heldBack) {
     byte[] job =
-        QueueMessages.JOB.encode(new QueuedJob(1, "", new byte[1], 0, 1, 0, 0, 0, key, heldBack));
+        QueueMessages.JOB.encode(
+            new QueuedJob(1, "", new byte[1], 0, 1, 0, 0, 0, key, heldBack, 0));
     return new QueueMachine().meteredBytes(new Entry(Bytes.utf8("jq"), job, 1, 1, 1, 0));
   }
 

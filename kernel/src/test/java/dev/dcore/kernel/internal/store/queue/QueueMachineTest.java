@@ -235,12 +235,15 @@ class QueueMachineTest {
     assertEquals(25, seen.stream().distinct().count());
     assertEquals(
         List.of(
-            new QueueAnswer.Counts("q", 23, 0, 0, 2, false),
-            new QueueAnswer.Counts("r", 0, 1, 0, 0, false)),
-        jobs.ask(new QueueQuestion.Queues("", 9), QueueAnswer.Queues.class).queues());
+            new QueueAnswer.Counts("q", 23, 0, 0, 2, false, 0, 0),
+            new QueueAnswer.Counts("r", 0, 1, 0, 0, false, 0, 0)),
+        jobs.ask(new QueueQuestion.Queues("", 9, false), QueueAnswer.Queues.class).queues());
     assertEquals(
         List.of("r"),
-        jobs.ask(new QueueQuestion.Queues("q", 9), QueueAnswer.Queues.class).queues().stream()
+        jobs
+            .ask(new QueueQuestion.Queues("q", 9, false), QueueAnswer.Queues.class)
+            .queues()
+            .stream()
             .map(QueueAnswer.Counts::queue)
             .toList());
   }

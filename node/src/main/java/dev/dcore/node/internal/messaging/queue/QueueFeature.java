@@ -62,19 +62,21 @@ public final class QueueFeature implements Feature, Served {
   ///
   /// @param after the last queue name on the previous page, or an empty string for the first page
   public CompletableFuture<QueueAnswer.Queues> counts(String after) {
-    return queues.machine.askLeader(page(after), QueueAnswer.Queues.class);
+    return queues.machine.askLeader(page(after, false), QueueAnswer.Queues.class);
   }
 
   /// Returns the job counts of all queues, read from this node's replica.
   public CompletableFuture<QueueAnswer.Queues> localCounts() {
     return allPages(
-        after -> queues.machine.ask(page(after), ReadLevel.LOCAL, QueueAnswer.Queues.class), NONE);
+        after -> queues.machine.ask(page(after, false), ReadLevel.LOCAL, QueueAnswer.Queues.class),
+        NONE);
   }
 
-  /// Returns the job counts of all queues, read from the leader. Only its ages of jobs are current,
-  /// because the clock of the other replicas stands still while nobody writes.
+  /// Returns the job counts and ages of all queues, read from the leader. Only its ages are
+  /// current, because the clock of the other replicas stands still while nobody writes.
   public CompletableFuture<QueueAnswer.Queues> leaderCounts() {
-    return allPages(this::counts, NONE);
+    return allPages(
+        after -> queues.machine.askLeader(page(after, true), QueueAnswer.Queues.class), NONE);
   }
 
   /// Reads the remaining pages, and appends them to those that have already been read.
@@ -97,8 +99,8 @@ public final class QueueFeature implements Feature, Served {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static QueueQuestion page(String after) {
-    return new QueueQuestion.Queues(after, Integer.MAX_VALUE);
+  private static QueueQuestion page(String after, boolean withAges) {
+    return new QueueQuestion.Queues(after, Integer.MAX_VALUE, withAges);
   }
 
   @Override
