@@ -303,6 +303,7 @@ class CoordinationCommandsTest {
     // An agent that has hosted a resource also has a leased key.
     boolean hosts = run("kv", "list", "dcore/resource/host/").succeeded().out().contains("/host/");
     assertTrue(said.contains("skipped " + (hosts ? 2 : 1)), said);
+    assertTrue(said.contains("a lease or a time to live"), said);
     assertTrue(said.contains("queues, topics"), said);
     agent.node().keyValues().bytes().delete(raw).get();
 

@@ -101,7 +101,7 @@ public final class CoordinatorCommand extends CommandGroup {
       name = "export",
       description = {
         "Writes a snapshot of all keys and values to a file.",
-        "Includes counters, settings and services. Skips keys that are attached to a lease.",
+        "Includes counters, settings and services. Skips keys with a lease or a time to live.",
         "To save queues, topics and your own state machines, use `dcore backup`."
       })
   static final class Export extends AskingCommand {
@@ -125,7 +125,7 @@ public final class CoordinatorCommand extends CommandGroup {
                     + Output.count(result.keys(), "key")
                     + (result.skipped() == 0
                         ? ""
-                        : ", and skipped " + result.skipped() + " attached to a lease")
+                        : ", and skipped " + result.skipped() + " with a lease or a time to live")
                     + "; queues, topics and your own state machines are not exported: `dcore"
                     + " backup` saves them");
       } catch (KvStoreFailed e) {

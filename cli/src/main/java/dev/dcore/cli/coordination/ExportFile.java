@@ -69,7 +69,7 @@ final class ExportFile {
 
   /// The result of an export.
   ///
-  /// @param skipped the number of keys skipped because they are attached to a lease
+  /// @param skipped the number of keys skipped because they have a lease or a time to live
   record ExportResult(long keys, long skipped) {}
 
   /// The result of an import.
