@@ -367,11 +367,7 @@ public final class KvCommand extends CommandGroup {
         throws CommandFailed, InterruptedException {
       int keys = all ? PAGE_KEYS : limit;
       var list = new KvApi.ListKeys(bytes(prefix), last, keys, read.level(), revision);
-      KvApi.Page page = agents.callKeys(KvApi.LIST, list);
-      if (revision != 0 && page.revision() != revision) {
-        throw new CommandFailed("the agent is too old to continue a snapshot: upgrade it");
-      }
-      return page;
+      return agents.callKeys(KvApi.LIST, list);
     }
 
     private void print(KvApi.Page page, boolean isFirst) throws CommandFailed {
