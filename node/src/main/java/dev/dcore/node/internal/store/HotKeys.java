@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.SortedMap;
@@ -14,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Makes this process's transactions take turns on contended keys, so that they do not keep
@@ -21,17 +23,28 @@ import org.jspecify.annotations.Nullable;
 /// key's *turn*. That transaction passes the key's latest value to the next one, which can then
 /// skip the read and needs only one round trip. Thread-safe.
 ///
+/// While commits on a key keep succeeding, a transaction passes its turn on as soon as its commit
+/// is *sent*, with the value that the commit will leave. Many commits then share one sync of the
+/// log. If one fails, so do those behind it, and the key returns to one commit at a time.
+///
 /// Turns are only an optimization, because the store still validates every transaction. So a
 /// transaction runs without them if a queue stalls, or if it is nested in a transaction that holds
 /// turns.
 public final class HotKeys {
-  /// The maximum number of consecutive commits on one key before this process pauses. Without the
-  /// pause, a process with a higher latency to the leader would lose every race for that key.
-  private static final int COMMITS_IN_A_ROW_MAX = 32;
+  /// The maximum number of consecutive round trips on one key before this process pauses. Without
+  /// the pause, a process with a higher latency to the leader would lose every race for that key.
+  private static final int ROUNDS_IN_A_ROW_MAX = 32;
+
+  /// The most commits in flight on one key. One failure wastes them all.
+  private static final int WINDOW_MAX = 256;
 
   /// The length of that pause, as a multiple of the commit latency. It leaves time for another
   /// process's retry, which takes two commit latencies.
   private static final int PAUSE_LATENCIES = 3;
+
+  /// A process that keeps losing a key retries at half its pace until it has failed this often,
+  /// which outlasts one run of its rival. A third process that has waited longer thus goes first.
+  private static final int FAILURES_UNTIL_EAGER = 20;
 
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
@@ -58,11 +71,23 @@ public final class HotKeys {
     private long lastCommitNanos = scheduler.nanoTime();
     private long commitLatencyNanos;
 
-    /// The commits since the last pause.
-    private int commits;
+    private int inFlight;
 
-    /// A single entry with the key's value after the last commit, or an empty map if the value is
-    /// unknown.
+    /// How many commits may be in flight ahead of one that passes its turn on early. Each success
+    /// adds one, and a failure resets it.
+    private int window;
+
+    /// The consecutive failures of commits that kept their turn.
+    private int failures;
+
+    /// The round trips since the last pause.
+    private int rounds;
+
+    /// The transaction whose answer ends the current round trip.
+    private @Nullable Turns roundEnder;
+
+    /// A single entry with the key's value after the last commit that was sent, or an empty map if
+    /// the value is unknown.
     private Map<String, Optional<KvItem>> latest = Map.of();
 
     /// If the transaction at the head of this queue is waiting for another key, that key's queue;
@@ -88,6 +113,13 @@ public final class HotKeys {
   /// The turns of one transaction. Confined to one thread.
   public final class Turns implements AutoCloseable {
     private final SortedMap<String, Place> places = new TreeMap<>();
+
+    /// The queues in which this transaction's commit is in flight.
+    private final Map<String, KeyQueue> committing = new TreeMap<>();
+
+    /// After a pause another process may have written, so the commit must succeed before any
+    /// follow.
+    private boolean hasPaused;
 
     /// Returns whether this transaction holds the turn on every given key.
     public boolean covers(Collection<String> keys) {
@@ -119,7 +151,8 @@ public final class HotKeys {
       }
       HELD.set(this);
       Duration pause = begin(cachedValues);
-      if (pause.isPositive()) {
+      hasPaused = pause.isPositive();
+      if (hasPaused) {
         scheduler.sleep(pause);
       }
       return true;
@@ -162,30 +195,97 @@ public final class HotKeys {
           queue.lastCommitNanos = queue.lastProgressNanos();
           queue.blockedOn = null;
           cachedValues.putAll(queue.latest);
-          if (queue.commits >= COMMITS_IN_A_ROW_MAX) {
-            queue.commits = 0;
-            pauseNanos = Math.min(PAUSE_LATENCIES * queue.commitLatencyNanos, PAUSE_MAX.toNanos());
+          if (queue.rounds >= ROUNDS_IN_A_ROW_MAX) {
+            queue.rounds = 0;
+            int latencies = PAUSE_LATENCIES + Math.min(queue.inFlight, 1);
+            pauseNanos = Math.min(latencies * queue.commitLatencyNanos, PAUSE_MAX.toNanos());
           }
         }
       }
       return Duration.ofNanos(pauseNanos);
     }
 
-    /// Records a commit in each queue in which this transaction holds the turn.
+    /// Waits before a retry with the same turns, if other processes should go first.
+    public void backOff() throws InterruptedException {
+      long nanos = 0;
+      synchronized (HotKeys.this) {
+        for (Place place : places.values()) {
+          KeyQueue queue = place.queue;
+          if (queue.failures > 1 && queue.failures < FAILURES_UNTIL_EAGER) {
+            nanos = Math.min(queue.commitLatencyNanos, PAUSE_MAX.toNanos());
+          }
+        }
+      }
+      if (nanos > 0) {
+        scheduler.sleep(Duration.ofNanos(nanos));
+      }
+    }
+
+    /// Records that the commit was sent, and passes the turns on if the queues allow it.
     ///
-    /// @param cachedValues the values of the keys after the commit
-    /// @param nanos the commit latency
-    public void committed(Map<String, Optional<KvItem>> cachedValues, long nanos) {
+    /// @param expected returns the value that a key has if the commit succeeds, or null if the next
+    ///   transaction must wait for the answer
+    public void sent(Function<String, @Nullable Optional<KvItem>> expected) {
+      if (places.isEmpty() || !committing.isEmpty()) {
+        return;
+      }
+      Map<String, Optional<KvItem>> values = new TreeMap<>();
       synchronized (HotKeys.this) {
         places.forEach(
             (key, place) -> {
-              place.queue.lastCommitNanos = scheduler.nanoTime();
-              place.queue.commitLatencyNanos = nanos;
-              place.queue.commits++;
-              place.queue.latest =
-                  cachedValues.containsKey(key) ? Map.of(key, cachedValues.get(key)) : Map.of();
+              KeyQueue queue = place.queue;
+              Optional<KvItem> value = expected.apply(key);
+              if (value != null && queue.inFlight < queue.window) {
+                values.put(key, value);
+              }
+              queue.inFlight++;
+              queue.roundEnder = Objects.requireNonNullElse(queue.roundEnder, this);
+              committing.put(key, queue);
+            });
+        if (!hasPaused && values.size() == places.size()) {
+          places.forEach((key, place) -> place.queue.latest = entry(key, values));
+          close();
+        }
+      }
+    }
+
+    /// Records the outcome of the commit. If this transaction still holds its turns, the next one
+    /// gets the values.
+    ///
+    /// @param cachedValues the values of the keys, as far as they are known
+    /// @param nanos the commit latency
+    public void answered(
+        boolean succeeded, Map<String, Optional<KvItem>> cachedValues, long nanos) {
+      if (committing.isEmpty()) {
+        return;
+      }
+      synchronized (HotKeys.this) {
+        places.forEach(
+            (key, place) -> {
+              place.queue.latest = entry(key, cachedValues);
+              place.queue.failures = succeeded ? 0 : place.queue.failures + 1;
+            });
+        committing.forEach(
+            (key, queue) -> {
+              queue.lastCommitNanos = scheduler.nanoTime();
+              queue.commitLatencyNanos = nanos;
+              queue.window = succeeded ? Math.min(queue.window + 1, WINDOW_MAX) : 0;
+              if (equals(queue.roundEnder)) {
+                queue.roundEnder = null;
+                queue.rounds++;
+              }
+              if (--queue.inFlight == 0 && queue.turns.isEmpty()) {
+                queues.remove(key);
+              }
             });
       }
+      committing.clear();
+    }
+
+    private static Map<String, Optional<KvItem>> entry(
+        String key, Map<String, Optional<KvItem>> values) {
+      Optional<KvItem> value = values.get(key);
+      return value == null ? Map.of() : Map.of(key, value);
     }
 
     @Override
@@ -200,10 +300,10 @@ public final class HotKeys {
                 place.queue.blockedOn = null;
               }
               place.queue.turns.remove(place.turn);
-              if (place.queue.turns.isEmpty()) {
-                queues.remove(key);
-              } else {
+              if (!place.queue.turns.isEmpty()) {
                 place.queue.turns.getFirst().countDown();
+              } else if (place.queue.inFlight == 0) {
+                queues.remove(key);
               }
             });
       }

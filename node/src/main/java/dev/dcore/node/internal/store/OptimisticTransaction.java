@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,13 @@ public final class OptimisticTransaction extends TextTransaction {
   /// conflicts, the transaction also queues for keys that it only reads. It does not do so from the
   /// start, because one rare write would then make many readers run one at a time.
   private static final int CONFLICTS_TOLERATED = 3;
+
+  /// Stands for the revision of a value whose commit is still in flight. The value itself is then
+  /// compared, which is enough because a transaction sees nothing else of a key.
+  private static final long IN_FLIGHT = -1;
+
+  /// The largest such value. Comparing a larger one would cost more than waiting for its revision.
+  private static final int IN_FLIGHT_BYTES_MAX = 4 << 10;
 
   private static final String NEEDS_UPGRADE =
       "a listing or a time to live in a transaction needs release 0.8 on all voters: upgrade them";
@@ -75,7 +83,11 @@ public final class OptimisticTransaction extends TextTransaction {
   private final Map<String, Write> writeSet = new TreeMap<>();
 
   /// @param value null if the key is deleted
-  private record Write(byte @Nullable [] value, TimeToLive timeToLive) {}
+  private record Write(byte @Nullable [] value, TimeToLive timeToLive) {
+    boolean isSmall() {
+      return value == null || value.length <= IN_FLIGHT_BYTES_MAX;
+    }
+  }
 
   /// Tracks the keys that this transaction read and a nested transaction then overwrote. Each key
   /// maps to the number of the attempt in which that first happened. Attempts are numbered by
@@ -220,15 +232,20 @@ public final class OptimisticTransaction extends TextTransaction {
       return true;
     }
     long startNanos = store.scheduler().nanoTime();
-    KvAnswer.Decided decided = sendCommit(compares, writes, reads);
-    if (decided.succeeded()) {
-      writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
-      enclosing().forEach(each -> writeSet.keySet().forEach(key -> each.onNestedWrite(key, this)));
-    } else {
-      onConflict(decided);
+    boolean succeeded = false;
+    try {
+      KvAnswer.Decided decided = sendCommit(compares, writes, reads);
+      succeeded = decided.succeeded();
+      if (succeeded) {
+        writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
+        enclosing().forEach(it -> writeSet.keySet().forEach(key -> it.onNestedWrite(key, this)));
+      } else {
+        onConflict(decided);
+      }
+      return succeeded;
+    } finally {
+      turns.answered(succeeded, cache, store.scheduler().nanoTime() - startNanos);
     }
-    turns.committed(cache, store.scheduler().nanoTime() - startNanos);
-    return decided.succeeded();
   }
 
   /// Returns the listed prefixes under which this attempt writes.
@@ -320,14 +337,30 @@ public final class OptimisticTransaction extends TextTransaction {
     List<TimeToLive> all = writeSet.values().stream().map(Write::timeToLive).toList();
     List<TimeToLive> ttls = all.stream().allMatch(TimeToLive.NONE::equals) ? List.of() : all;
     if (listed.ranges().isEmpty() && ttls.isEmpty()) {
-      return Utf8KeyValues.await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
+      return await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
     }
     try {
-      return Utf8KeyValues.await(steps.commit(keys, listed.ranges(), ttls));
+      return await(steps.commit(keys, listed.ranges(), ttls));
     } catch (GroupFailed e) {
       // An older leader says only that it cannot read the command.
       throw e.code() == ErrorCode.UNSUPPORTED ? new GroupFailed(e.code(), NEEDS_UPGRADE) : e;
     }
+  }
+
+  private KvAnswer.Decided await(CompletableFuture<KvAnswer.Decided> commit)
+      throws GroupFailed, InterruptedException {
+    turns.sent(this::expected);
+    return Utf8KeyValues.await(commit);
+  }
+
+  /// Returns what a key holds if this attempt commits, or null if a successor cannot build on that.
+  @SuppressWarnings("NullableOptional") // An empty result means that the key is absent.
+  private @Nullable Optional<KvItem> expected(String key) {
+    Write write = writeSet.get(key);
+    if (listed.prefixes().contains(key) || (write != null && !write.isSmall())) {
+      return null;
+    }
+    return write == null ? cache.get(key) : item(key, write.value, IN_FLIGHT);
   }
 
   /// Refreshes the cache from the answer, or by reading the keys again, and records which keys are
@@ -366,7 +399,9 @@ public final class OptimisticTransaction extends TextTransaction {
     listed = new ListedPrefixes();
     writeSet.clear();
     steps.clear();
-    if (!turns.covers(contended) && turns.await(contended, cache)) {
+    if (turns.covers(contended)) {
+      turns.backOff();
+    } else if (turns.await(contended, cache)) {
       deadlineNanos += store.scheduler().nanoTime() - now;
     }
   }
@@ -385,7 +420,11 @@ public final class OptimisticTransaction extends TextTransaction {
 
   private static KvCompare unchanged(String key, Optional<KvItem> found) {
     return found
-        .map(item -> KvCompare.revisionIs(item.key(), item.revision()))
+        .map(
+            item ->
+                item.revision() == IN_FLIGHT
+                    ? KvCompare.valueIs(item.key(), item.value())
+                    : KvCompare.revisionIs(item.key(), item.revision()))
         .orElseGet(() -> KvCompare.absent(Texts.utf8(key)));
   }
 
