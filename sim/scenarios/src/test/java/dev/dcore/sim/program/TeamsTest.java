@@ -119,6 +119,7 @@ final class TeamsTest {
           "GET /v1/config/list",
           "GET /v1/services",
           "GET /v1/resources",
+          "GET /v1/schedules",
           "POST /v1/message/confirm");
 
   /// Matches the operations that are authorized by name but are not linearizable.

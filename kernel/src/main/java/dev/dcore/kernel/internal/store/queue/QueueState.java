@@ -305,7 +305,7 @@ public final class QueueState {
     long number = nextNumber();
     // A job takes the place of the one that it replaces, so that no later job overtakes it.
     boolean inheritsPlace = replaced != null && isFirstOf(key, replaced);
-    if (inheritsPlace) {
+    if (replaced != null && inheritsPlace) {
       erase(put.queue(), replaced);
     } else if (replaced != null) {
       remove(put.queue(), replaced);
