@@ -72,7 +72,7 @@ class StoreCommandsTest {
     assertEquals(2, keys("pages/", "").size(), "one page");
     assertEquals(
         List.of("KEY", "pages/0", "pages/1", "pages/2"),
-        table.stream().map(line -> line.split(" ")[0]).toList());
+        table.stream().map(line -> line.split(" ", -1)[0]).toList());
     assertEquals(3, json.size());
     assertEquals("pages/2", JsonObject.parse(json.getLast()).get("key"));
     succeeds("kv", "delete", "--prefix", "pages/");

@@ -99,7 +99,7 @@ final class EveryHandle {
   private void schedule() throws Exception {
     CompletableFuture<Instant> tick = new CompletableFuture<>();
     try (var _ = client.schedule("light", "* * * * * *", ZoneOffset.UTC, tick::complete)) {
-      say("schedule", tick.get().getNano());
+      say("schedule", tick.get().toEpochMilli() % 1_000);
     }
   }
 

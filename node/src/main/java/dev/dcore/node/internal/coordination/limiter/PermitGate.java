@@ -295,17 +295,15 @@ final class PermitGate {
   /// are left, it conflicts without a write, once the latest of them has ended.
   CompletableFuture<KvAnswer.Decided> commit(int permits, MachineSteps.Commit commit) {
     CompletableFuture<?> ended = new CompletableFuture<>();
-    CompletableFuture<?> awaited =
-        locked(
-            () -> {
-              if (committing + permits <= available) {
-                committing += permits;
-                lastCommit = ended;
-              }
-              return lastCommit;
-            });
-    if (!awaited.equals(ended)) {
-      return awaited.thenApply(_ -> CONFLICT);
+    lock.lock();
+    try {
+      if (committing + permits > available) {
+        return lastCommit.thenApply(_ -> CONFLICT);
+      }
+      committing += permits;
+      lastCommit = ended;
+    } finally {
+      lock.unlock();
     }
     CompletableFuture<KvAnswer.Decided> result = Limiters.attempt(commit);
     var _ =
