@@ -3,9 +3,11 @@ package dev.dcore.node.internal.store;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.node.internal.context.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,28 +27,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While commits on a key keep succeeding, a transaction passes its turn on as soon as its commit
 /// is *sent*, with the value that the commit will leave. Many commits then share one sync of the
-/// log. If one fails, so do those behind it, and the key returns to one commit at a time.
+/// log. If one fails, so do those behind it. Each of them then becomes *careful*: it waits for the
+/// commits in flight before it reads, and keeps its turn until it has committed.
 ///
 /// Turns are only an optimization, because the store still validates every transaction. So a
 /// transaction runs without them if a queue stalls, or if it is nested in a transaction that holds
 /// turns.
 public final class HotKeys {
-  /// The maximum number of consecutive round trips on one key before this process pauses. Without
-  /// the pause, a process with a higher latency to the leader would lose every race for that key.
-  private static final int ROUNDS_IN_A_ROW_MAX = 32;
+  /// The most round trips in one *run* of commits on a key, after which this process pauses.
+  /// Without the pause, a process with a higher latency to the leader would lose every race for
+  /// that key.
+  private static final int RUN_ROUNDS_MAX = 32;
 
-  /// The most commits in flight on one key. One failure wastes them all.
-  private static final int WINDOW_MAX = 256;
+  /// Limits a run and a pause, so that rivals get the key before their timeout on slow disks too.
+  private static final long RUN_NANOS_MAX = 1_000_000_000;
 
-  /// The length of that pause, as a multiple of the commit latency. It leaves time for another
+  /// The length of the pause, as a multiple of the commit latency. It leaves time for another
   /// process's retry, which takes two commit latencies.
   private static final int PAUSE_LATENCIES = 3;
 
-  /// A process that keeps losing a key retries at half its pace until it has failed this often,
-  /// which outlasts one run of its rival. A third process that has waited longer thus goes first.
-  private static final int FAILURES_UNTIL_EAGER = 20;
-
-  private static final Duration PAUSE_MAX = Duration.ofMillis(100);
+  /// The most commits in flight on one key. One failure wastes them all.
+  private static final int WINDOW_MAX = 256;
 
   /// The turns that this thread's transaction holds, in any store. Used to detect nested
   /// transactions.
@@ -73,6 +74,9 @@ public final class HotKeys {
 
     private int inFlight;
 
+    /// Counts the answers that a careful transaction awaits.
+    private CountDownLatch answers = new CountDownLatch(0);
+
     /// How many commits may be in flight ahead of one that passes its turn on early. Each success
     /// adds one, and a failure resets it.
     private int window;
@@ -80,7 +84,7 @@ public final class HotKeys {
     /// The consecutive failures of commits that kept their turn.
     private int failures;
 
-    /// The round trips since the last pause.
+    /// The successful round trips since the last pause.
     private int rounds;
 
     /// The transaction whose answer ends the current round trip.
@@ -90,9 +94,37 @@ public final class HotKeys {
     /// the value is unknown.
     private Map<String, Optional<KvItem>> latest = Map.of();
 
+    /// False if [#latest] was passed on before the answer.
+    private boolean isLatestSure;
+
     /// If the transaction at the head of this queue is waiting for another key, that key's queue;
     /// otherwise null.
     private @Nullable KeyQueue blockedOn;
+
+    /// Returns how many round trips a run has at the current latency.
+    long runRounds() {
+      return Math.clamp(RUN_NANOS_MAX / Math.max(1, commitLatencyNanos), 2, RUN_ROUNDS_MAX);
+    }
+
+    boolean mustPause() {
+      return rounds >= runRounds();
+    }
+
+    /// A process that keeps losing the key pauses between its retries, for as long as two runs
+    /// take. Another that has waited longer thus goes first.
+    boolean mustBackOff() {
+      return failures > 1 && (long) failures * (PAUSE_LATENCIES + 1) < 2 * runRounds();
+    }
+
+    long pauseNanos() {
+      return Math.min(PAUSE_LATENCIES * commitLatencyNanos, RUN_NANOS_MAX);
+    }
+
+    void passOn(String key, Map<String, Optional<KvItem>> values, boolean isSure) {
+      Optional<KvItem> value = values.get(key);
+      latest = value == null ? Map.of() : Map.of(key, value);
+      isLatestSure = isSure;
+    }
 
     /// Returns the time of the last commit in this queue or in any queue that it is blocked on.
     long lastProgressNanos() {
@@ -117,9 +149,16 @@ public final class HotKeys {
     /// The queues in which this transaction's commit is in flight.
     private final Map<String, KeyQueue> committing = new TreeMap<>();
 
-    /// After a pause another process may have written, so the commit must succeed before any
-    /// follow.
-    private boolean hasPaused;
+    private boolean careful;
+
+    /// Returns whether this transaction's values may stem from commits that are in flight.
+    boolean isHasty() {
+      return !careful && !places.isEmpty();
+    }
+
+    void becomeCareful() {
+      careful = true;
+    }
 
     /// Returns whether this transaction holds the turn on every given key.
     public boolean covers(Collection<String> keys) {
@@ -149,11 +188,39 @@ public final class HotKeys {
           }
         }
       }
+      if (!awaitAnswers(cachedValues)) {
+        close();
+        return false;
+      }
       HELD.set(this);
       Duration pause = begin(cachedValues);
-      hasPaused = pause.isPositive();
-      if (hasPaused) {
+      if (pause.isPositive()) {
         scheduler.sleep(pause);
+      }
+      return true;
+    }
+
+    /// Lets the commits in flight end, if this transaction is careful or must pause.
+    private boolean awaitAnswers(Map<String, Optional<KvItem>> cachedValues)
+        throws InterruptedException {
+      List<Place> answers = new ArrayList<>();
+      synchronized (HotKeys.this) {
+        careful |= places.values().stream().anyMatch(it -> it.queue.mustPause());
+        if (!careful) {
+          return true;
+        }
+        for (Place place : places.values()) {
+          KeyQueue queue = place.queue;
+          queue.answers = new CountDownLatch(queue.inFlight);
+          answers.add(new Place(queue, queue.answers));
+          queue.latest = queue.isLatestSure ? queue.latest : Map.of();
+        }
+      }
+      cachedValues.clear();
+      for (Place each : answers) {
+        if (!await(each)) {
+          return false;
+        }
       }
       return true;
     }
@@ -195,10 +262,9 @@ public final class HotKeys {
           queue.lastCommitNanos = queue.lastProgressNanos();
           queue.blockedOn = null;
           cachedValues.putAll(queue.latest);
-          if (queue.rounds >= ROUNDS_IN_A_ROW_MAX) {
+          if (careful && queue.mustPause()) {
             queue.rounds = 0;
-            int latencies = PAUSE_LATENCIES + Math.min(queue.inFlight, 1);
-            pauseNanos = Math.min(latencies * queue.commitLatencyNanos, PAUSE_MAX.toNanos());
+            pauseNanos = queue.pauseNanos();
           }
         }
       }
@@ -210,10 +276,7 @@ public final class HotKeys {
       long nanos = 0;
       synchronized (HotKeys.this) {
         for (Place place : places.values()) {
-          KeyQueue queue = place.queue;
-          if (queue.failures > 1 && queue.failures < FAILURES_UNTIL_EAGER) {
-            nanos = Math.min(queue.commitLatencyNanos, PAUSE_MAX.toNanos());
-          }
+          nanos = place.queue.mustBackOff() ? place.queue.pauseNanos() : nanos;
         }
       }
       if (nanos > 0) {
@@ -242,17 +305,17 @@ public final class HotKeys {
               queue.roundEnder = Objects.requireNonNullElse(queue.roundEnder, this);
               committing.put(key, queue);
             });
-        if (!hasPaused && values.size() == places.size()) {
-          places.forEach((key, place) -> place.queue.latest = entry(key, values));
+        if (!careful && values.size() == places.size()) {
+          places.forEach((key, place) -> place.queue.passOn(key, values, false));
           close();
         }
       }
     }
 
-    /// Records the outcome of the commit. If this transaction still holds its turns, the next one
-    /// gets the values.
+    /// Records the store's decision. If this transaction still holds its turns, the next one gets
+    /// the values.
     ///
-    /// @param cachedValues the values of the keys, as far as they are known
+    /// @param cachedValues the values of the keys after the commit
     /// @param nanos the commit latency
     public void answered(
         boolean succeeded, Map<String, Optional<KvItem>> cachedValues, long nanos) {
@@ -260,32 +323,43 @@ public final class HotKeys {
         return;
       }
       synchronized (HotKeys.this) {
-        places.forEach(
-            (key, place) -> {
-              place.queue.latest = entry(key, cachedValues);
-              place.queue.failures = succeeded ? 0 : place.queue.failures + 1;
-            });
-        committing.forEach(
-            (key, queue) -> {
-              queue.lastCommitNanos = scheduler.nanoTime();
-              queue.commitLatencyNanos = nanos;
-              queue.window = succeeded ? Math.min(queue.window + 1, WINDOW_MAX) : 0;
-              if (equals(queue.roundEnder)) {
-                queue.roundEnder = null;
-                queue.rounds++;
-              }
-              if (--queue.inFlight == 0 && queue.turns.isEmpty()) {
-                queues.remove(key);
-              }
-            });
+        for (KeyQueue queue : committing.values()) {
+          queue.lastCommitNanos = scheduler.nanoTime();
+          queue.commitLatencyNanos = nanos;
+        }
+        endCommit(succeeded, cachedValues);
       }
-      committing.clear();
     }
 
-    private static Map<String, Optional<KvItem>> entry(
-        String key, Map<String, Optional<KvItem>> values) {
-      Optional<KvItem> value = values.get(key);
-      return value == null ? Map.of() : Map.of(key, value);
+    /// Ends a commit that got no decision. That is no progress, so the queues may stall.
+    public void unanswered() {
+      if (!committing.isEmpty()) {
+        synchronized (HotKeys.this) {
+          endCommit(false, Map.of());
+        }
+      }
+    }
+
+    private void endCommit(boolean succeeded, Map<String, Optional<KvItem>> values) {
+      careful |= !succeeded;
+      places.forEach(
+          (key, place) -> {
+            place.queue.passOn(key, values, true);
+            place.queue.failures = succeeded ? 0 : place.queue.failures + 1;
+          });
+      committing.forEach(
+          (key, queue) -> {
+            queue.window = succeeded ? Math.min(queue.window + 1, WINDOW_MAX) : 0;
+            queue.answers.countDown();
+            if (equals(queue.roundEnder)) {
+              queue.roundEnder = null;
+              queue.rounds += succeeded ? 1 : 0;
+            }
+            if (--queue.inFlight == 0 && queue.turns.isEmpty()) {
+              queues.remove(key);
+            }
+          });
+      committing.clear();
     }
 
     @Override

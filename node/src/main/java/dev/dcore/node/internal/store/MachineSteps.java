@@ -27,7 +27,7 @@ public final class MachineSteps {
   private final List<UnaryOperator<Commit>> aroundCommit = new ArrayList<>();
   private final Map<String, byte[]> upgrades = new LinkedHashMap<>();
   private final Map<Object, Integer> counts = new LinkedHashMap<>();
-  private int losses;
+  private final Map<Object, Integer> losses = new LinkedHashMap<>();
 
   /// Sends the transaction to the store.
   @FunctionalInterface
@@ -61,13 +61,13 @@ public final class MachineSteps {
     return counts.getOrDefault(subject, 0);
   }
 
-  /// Returns how many earlier attempts failed only because others had taken their permits.
-  public int losses() {
-    return losses;
+  /// Returns how many earlier attempts that counted on this subject failed for lack of a permit.
+  public int losses(Object subject) {
+    return losses.getOrDefault(subject, 0);
   }
 
   void onLoss() {
-    losses++;
+    counts.keySet().forEach(subject -> losses.merge(subject, 1, Integer::sum));
   }
 
   public boolean contains(String machine, byte[] command) {

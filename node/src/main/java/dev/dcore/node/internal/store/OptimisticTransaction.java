@@ -55,6 +55,13 @@ public final class OptimisticTransaction extends TextTransaction {
   /// The largest such value. Comparing a larger one would cost more than waiting for its revision.
   private static final int IN_FLIGHT_BYTES_MAX = 4 << 10;
 
+  private static final Set<ErrorCode> REFUSALS =
+      Set.of(
+          ErrorCode.STORE_FULL,
+          ErrorCode.LIMIT_EXCEEDED,
+          ErrorCode.INVALID_ARGUMENT,
+          ErrorCode.PERMISSION_DENIED);
+
   private static final String NEEDS_UPGRADE =
       "a listing or a time to live in a transaction needs release 0.8 on all voters: upgrade them";
 
@@ -93,6 +100,9 @@ public final class OptimisticTransaction extends TextTransaction {
   /// maps to the number of the attempt in which that first happened. Attempts are numbered by
   /// [#conflicts].
   private final Map<String, Integer> overwritten = new TreeMap<>();
+
+  /// Whether this attempt may read values whose commits are in flight.
+  private boolean hasty;
 
   private int conflicts;
   private long deadlineNanos;
@@ -232,20 +242,31 @@ public final class OptimisticTransaction extends TextTransaction {
       return true;
     }
     long startNanos = store.scheduler().nanoTime();
-    boolean succeeded = false;
     try {
       KvAnswer.Decided decided = sendCommit(compares, writes, reads);
-      succeeded = decided.succeeded();
-      if (succeeded) {
+      if (decided.succeeded()) {
         writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
         enclosing().forEach(it -> writeSet.keySet().forEach(key -> it.onNestedWrite(key, this)));
       } else {
         onConflict(decided);
       }
-      return succeeded;
+      turns.answered(decided.succeeded(), cache, store.scheduler().nanoTime() - startNanos);
+      return decided.succeeded();
     } finally {
-      turns.answered(succeeded, cache, store.scheduler().nanoTime() - startNanos);
+      turns.unanswered();
     }
+  }
+
+  /// Returns whether to run again after a refusal, which a value that never commits may have
+  /// caused.
+  boolean repeatsAfter(GroupFailed failure) {
+    if (!hasty || !REFUSALS.contains(failure.code())) {
+      return false;
+    }
+    turns.becomeCareful();
+    turns.close();
+    cache.clear();
+    return true;
   }
 
   /// Returns the listed prefixes under which this attempt writes.
@@ -306,7 +327,7 @@ public final class OptimisticTransaction extends TextTransaction {
     try {
       return send(new KvMutation.Txn(all, writes, reads));
     } catch (GroupFailed e) {
-      if (e.code() != ErrorCode.LIMIT_EXCEEDED || reads.isEmpty()) {
+      if (e.code() != ErrorCode.LIMIT_EXCEEDED || reads.isEmpty() || hasty) {
         throw e;
       }
     }
@@ -404,6 +425,7 @@ public final class OptimisticTransaction extends TextTransaction {
     } else if (turns.await(contended, cache)) {
       deadlineNanos += store.scheduler().nanoTime() - now;
     }
+    hasty = turns.isHasty();
   }
 
   void end() {

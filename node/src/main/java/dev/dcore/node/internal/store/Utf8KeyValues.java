@@ -171,6 +171,19 @@ public final class Utf8KeyValues extends TextKeyValues {
   private static <T, X extends Exception> @Nullable Supplier<T> attempt(
       OptimisticTransaction transaction, Work<T, X> work)
       throws GroupFailed, InterruptedException, X {
+    try {
+      return runAndCommit(transaction, work);
+    } catch (GroupFailed e) {
+      if (transaction.repeatsAfter(e)) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private static <T, X extends Exception> @Nullable Supplier<T> runAndCommit(
+      OptimisticTransaction transaction, Work<T, X> work)
+      throws GroupFailed, InterruptedException, X {
     T result;
     try {
       result = work.run(transaction);

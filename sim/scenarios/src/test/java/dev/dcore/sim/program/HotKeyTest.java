@@ -85,13 +85,67 @@ final class HotKeyTest {
     assertTrue(together > apart / 2, together + " on one key, and " + apart + " on a key each");
   }
 
+  /// The entry that belongs to a head in flight is not visible yet.
   @Test
-  void competingProgramsEachGetAShare() throws Exception {
+  void aTransactionThatReadsItsPredecessorsOtherKeysNeedsFewAttempts() throws Exception {
+    TextKeyValues store = LocalCluster.start(3).node(1).keyValues();
+    store.put("head", "0");
+    store.put("entry/0", "");
+    Call call =
+        caller -> {
+          AtomicInteger attempts = new AtomicInteger();
+          store.transact(
+              tx -> {
+                attempts.incrementAndGet();
+                int head = increment(tx, "head");
+                tx.put("entry/" + head, caller > 0 ? "" : tx.get("entry/" + (head - 1)).get());
+                return null;
+              });
+          assertTrue(attempts.get() <= 6, () -> attempts + " attempts");
+        };
+    assertTrue(repeat(Duration.ofSeconds(1), call).get() > CALLERS);
+  }
+
+  /// No committed value is negative, so no caller may be refused for reading one.
+  @Test
+  void aRefusalNeverRestsOnAValueThatDidNotCommit() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
+    TextKeyValues store = cluster.node(1).keyValues();
+    AtomicInteger guesses = new AtomicInteger();
+    Call call =
+        caller -> {
+          AtomicInteger attempts = new AtomicInteger();
+          store.transact(
+              tx -> {
+                if (increment(tx, "hot") < 0) {
+                  guesses.incrementAndGet();
+                  throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, "the sum is negative");
+                }
+                if (caller == 0 && attempts.incrementAndGet() == 2) {
+                  // This attempt is bound to conflict.
+                  tx.put("hot", "-9");
+                  String read = tx.get("other").orElse("");
+                  cluster.node(2).keyValues().put("other", read + "+");
+                }
+                return null;
+              });
+        };
+    assertTrue(repeat(Duration.ofSeconds(1), call).get() > CALLERS);
+    assertTrue(guesses.get() > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+  void competingProgramsEachGetAShare(int syncMillis) throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Duration time = Duration.ofSeconds(3 + syncMillis / 2);
+    for (Node node : syncMillis == 0 ? List.<Node>of() : cluster.nodes()) {
+      cluster.begin("disk " + node.name() + " --slow " + syncMillis + "ms");
+    }
     List<FutureTask<Integer>> programs = new ArrayList<>();
     for (Node node : cluster.nodes()) {
       TextKeyValues store = node.keyValues();
-      programs.add(repeat(Duration.ofSeconds(3), _ -> store.transact(tx -> increment(tx, "hot"))));
+      programs.add(repeat(time, _ -> store.transact(tx -> increment(tx, "hot"))));
     }
     List<Integer> shares = new ArrayList<>();
     for (FutureTask<Integer> program : programs) {

@@ -41,7 +41,10 @@ final class PermitGate {
   /// Spare permits expire early by their hold time divided by this, in case this clock is slow.
   private static final int DRIFT_DIVISOR = 8;
 
-  private static final KvAnswer.Decided CONFLICT = new KvAnswer.Decided(0, false, List.of());
+  /// The store's answer to a transaction whose permits others have taken.
+  private static final KvAnswer.Decided LOSS = new KvAnswer.Decided(0, false, List.of());
+
+  private static final KvAnswer.Decided CONFLICT = new KvAnswer.Decided(-1, false, List.of());
 
   private final class Waiter {
     final Condition wake = lock.newCondition();
@@ -298,7 +301,7 @@ final class PermitGate {
     lock.lock();
     try {
       if (committing + permits > available) {
-        return lastCommit.thenApply(_ -> CONFLICT);
+        return lastCommit.thenApply(_ -> locked(() -> permits > available ? LOSS : CONFLICT));
       }
       committing += permits;
       lastCommit = ended;

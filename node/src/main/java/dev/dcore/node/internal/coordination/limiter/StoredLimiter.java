@@ -62,7 +62,7 @@ public final class StoredLimiter extends RateLimiter {
     MachineSteps steps = OptimisticTransaction.stepsOf(transaction);
     PermitGate gate = limiters.gate(key);
     int earlier = steps.count(key);
-    if (steps.losses() >= LOSSES_MAX || !gate.has(declared, earlier + 1)) {
+    if (steps.losses(key) >= LOSSES_MAX || !gate.has(declared, earlier + 1)) {
       return false;
     }
     byte[] charge =
