@@ -57,6 +57,10 @@ public final class Issuance {
   /// Held while a certificate is replaced, so that the files of two renewals do not mix.
   private final Object renewalLock = new Object();
 
+  /// Held while the credentials are written, and never while waiting. Guards [#halted].
+  private final Object writeLock = new Object();
+
+  private boolean halted;
   private volatile Protection protection;
 
   Issuance(
@@ -95,6 +99,26 @@ public final class Issuance {
             (request, from) -> Enrolment.Reply.CODEC.encode(handleRequest(request, from)));
   }
 
+  /// Waits for a write to the credentials, and allows no more: the directory may get a new owner.
+  void halt() {
+    synchronized (writeLock) {
+      halted = true;
+    }
+  }
+
+  private interface Write {
+    void run() throws IOException;
+  }
+
+  private void write(Write write) throws IOException {
+    synchronized (writeLock) {
+      if (halted) {
+        throw new IOException("the node has stopped");
+      }
+      write.run();
+    }
+  }
+
   void protect(Protection level) {
     protection = level;
   }
@@ -113,7 +137,7 @@ public final class Issuance {
   void renewInReplacement(String issuer) throws IOException, NodeFailed {
     synchronized (renewalLock) {
       if (!issuer.equals(context.name())) {
-        Authority.removeFrom(directory);
+        write(() -> Authority.removeFrom(directory));
       }
       renewVia(List.of(issuer));
     }
@@ -124,14 +148,16 @@ public final class Issuance {
   /// renewal in progress first.
   boolean offer(AuthorityDirectory caDirectory) throws IOException {
     synchronized (renewalLock) {
-      return caDirectory.offerTo(directory);
+      synchronized (writeLock) {
+        return halted || caDirectory.offerTo(directory);
+      }
     }
   }
 
   /// Signs with the key of a new authority from now on.
   void signWith(Authority newCa) throws IOException {
     synchronized (renewalLock) {
-      newCa.copyTo(directory);
+      write(() -> newCa.copyTo(directory));
     }
   }
 
@@ -156,7 +182,7 @@ public final class Issuance {
                     : forward(Enrolment.proved(request, secretsSnapshot), issuers);
             // Discard the secrets in the reply. The running node saves its own copy, which may be
             // newer.
-            Enrolment.accept(reply.with(Secrets.NONE), keys, directory);
+            write(() -> Enrolment.accept(reply.with(Secrets.NONE), keys, directory));
           });
     } catch (IOException e) {
       throw new NodeFailed("the certificate was not renewed: " + e.getMessage(), e);

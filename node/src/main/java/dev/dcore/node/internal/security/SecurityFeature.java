@@ -97,6 +97,13 @@ public final class SecurityFeature implements Feature, Served {
   }
 
   @Override
+  public void halt() {
+    if (secured != null) {
+      secured.issuance.halt();
+    }
+  }
+
+  @Override
   public CompletableFuture<List<Occupancy>> occupancy() {
     return secured == null
         ? CompletableFuture.completedFuture(List.of())
