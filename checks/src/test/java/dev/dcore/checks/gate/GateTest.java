@@ -41,6 +41,7 @@ class GateTest {
         cp -R prepared/. . 2>/dev/null
         : >kernel/target/surefire-reports/TEST-Any-$step.xml
       fi
+      [ -z "$step" ] || [ -z "${SAYS:-}" ] || echo "$SAYS"
       case "$*" in *"${FAILS:-no step}"*) echo '[ERROR] Failed to execute goal: it broke -> [Help 1]' ;; esac
       """;
 
@@ -533,6 +534,15 @@ class GateTest {
   void aPartWithoutTestsFailsEvenIfAnotherHasTests() throws Exception {
     dcore(Map.of("EMPTY", "history"), "soak", "mutants", "-o", "history")
         .is(1, "history has no test", "1 passed, 0 failed");
+  }
+
+  @Test
+  void aPartFailsIfOneOfItsClassesNeverEnds() throws Exception {
+    String began = "[INFO] Running dev.dcore.ATest";
+    String ended = "[INFO] Tests run: 1, Time elapsed: 1 s -- in dev.dcore.ATest";
+
+    dcore(Map.of("SAYS", began + "\n" + ended), "soak", "mutants").is(0);
+    dcore(Map.of("SAYS", began), "soak", "mutants").is(1, "ATest began, but has no result");
   }
 
   @Test
