@@ -200,15 +200,8 @@ soak_parts() {
     test_step "$part-real-time" '(soak | dcore-seeds) & real-time' -Ddcore.test.classes=same_thread ${classes[@]+"${classes[@]}"} \
       || status=1
     has_reports "$part" "$part-real-time" || status=1
-    all_classes_ended "$steps/$part.log" "$steps/$part-real-time.log" || status=1
   done
   return "$status"
-}
-
-# all_classes_ended LOG…: Surefire reports success if its JVM runs out of memory in a test class.
-all_classes_ended() {
-  awk '/^\[INFO\] Running / { open[$NF] } /Tests run: .* -- in / { delete open[$NF] }
-    END { for (class in open) { print class " began, but has no result"; status = 1 } exit status }' "$@"
 }
 
 # classes_of PART SUFFIX: the classes of the part whose names end with SUFFIX, as Surefire's patterns.
@@ -279,9 +272,16 @@ stage() {
 step() {
   local log=$steps/$1.log
   # With --fail-never, only the output tells of a failure.
-  "${@:2}" "${options[@]}" | tee "$log" | show_progress && ! grep -q '\[ERROR\] Failed to execute goal' "$log" && return
+  "${@:2}" "${options[@]}" | tee "$log" | show_progress && ! grep -q '\[ERROR\] Failed to execute goal' "$log" \
+    && all_classes_ended "$log" && return
   show_errors "$log"
   return 1
+}
+
+# all_classes_ended LOG: Surefire reports success if its JVM runs out of memory in a test class.
+all_classes_ended() {
+  awk '/\[INFO\] Running dev[.]dcore[.]/ { open[$NF] } /Tests run: .* -- in / { delete open[$NF] }
+    END { for (class in open) { print class " began, but has no result"; status = 1 } exit status }' "$1"
 }
 
 # Shows each module whose tests begin, and each class that fails.

@@ -537,12 +537,14 @@ class GateTest {
   }
 
   @Test
-  void aPartFailsIfOneOfItsClassesNeverEnds() throws Exception {
+  void aRunFailsIfOneOfItsClassesNeverEnds() throws Exception {
     String began = "[INFO] Running dev.dcore.ATest";
     String ended = "[INFO] Tests run: 1, Time elapsed: 1 s -- in dev.dcore.ATest";
 
     dcore(Map.of("SAYS", began + "\n" + ended), "soak", "mutants").is(0);
     dcore(Map.of("SAYS", began), "soak", "mutants").is(1, "ATest began, but has no result");
+    dcore(Map.of("SAYS", began), "test").is(1, "ATest began, but has no result");
+    dcore(Map.of("SAYS", began), "check", "computing").is(1, "ATest began, but has no result");
   }
 
   @Test

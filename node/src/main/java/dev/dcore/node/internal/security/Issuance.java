@@ -145,7 +145,7 @@ public final class Issuance {
 
   /// Links the given CA's key into this node's credentials if that CA signed the node's
   /// certificate, and returns whether it did (see [AuthorityDirectory#offerTo]). Waits for any
-  /// renewal in progress first.
+  /// renewal in progress first. A stopped node does nothing, and returns true to avoid a warning.
   boolean offer(AuthorityDirectory caDirectory) throws IOException {
     synchronized (renewalLock) {
       synchronized (writeLock) {
