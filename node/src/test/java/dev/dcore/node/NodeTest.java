@@ -361,6 +361,14 @@ class NodeTest {
     builder("n1").start().halt();
   }
 
+  @Test
+  void anInterruptDuringFileAccessIsNotReportedAsAFailureOfTheDisk() throws Exception {
+    Thread.currentThread().interrupt();
+
+    assertThrows(InterruptedException.class, () -> builder("n1").start());
+    builder("n1").start().halt();
+  }
+
   private NodeBuilder builder(String name) {
     return Node.builder().name(name).dataDirectory(directory.resolve(name));
   }

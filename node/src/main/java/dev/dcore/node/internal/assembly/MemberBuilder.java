@@ -498,6 +498,14 @@ public final class MemberBuilder extends NodeBuilder {
           : startWithAdmin(member, directory, admin);
     } catch (LinkageError e) {
       throw OldNetty.explain(e);
+    } catch (NodeFailed e) {
+      // An interrupt closes the file that is in use, which looks like a failure of the disk.
+      if (Thread.interrupted()) {
+        InterruptedException interrupted = new InterruptedException("the start was interrupted");
+        interrupted.addSuppressed(e);
+        throw interrupted;
+      }
+      throw e;
     }
   }
 
