@@ -37,6 +37,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -142,7 +143,7 @@ public final class OfflineGroup {
       RestoreOptions options)
       throws IOException, InterruptedException {
     long position = content.whole().position() + POSITION_MARGIN;
-    long highestPosition = position;
+    List<Long> positions = new ArrayList<>(List.of(position));
     long term = content.term();
     List<NodeId> restoredNodes = new ArrayList<>();
     for (Path directory : dataDirectories) {
@@ -150,12 +151,12 @@ public final class OfflineGroup {
       restoredNodes.add(IdentityDirectory.settle(directory));
       Boundary found = lastCheckpoint(directory, GroupConfig.of(voters));
       Optional<StagedRestore> earlierRestore = RestoreFiles.read(directory);
-      highestPosition = Math.max(highestPosition, found.index() + records);
-      highestPosition =
-          Math.max(highestPosition, earlierRestore.map(StagedRestore::known).orElse(0L));
+      positions.add(found.index() + records);
+      earlierRestore.ifPresent(staged -> positions.add(staged.known()));
       term = Math.max(term, found.term());
       term = Math.max(term, earlierRestore.map(StagedRestore::knownTerm).orElse(0L));
     }
+    long highestPosition = Collections.max(positions);
     long wallMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     // A backup in the old format may already have been restored once by an older release, which
     // raised the store's positions to the wall clock in microseconds. Jump just as far, so that no
@@ -165,7 +166,11 @@ public final class OfflineGroup {
     long clock =
         jumpToWallClock ? wallMicros : EraClock.reading(wallMicros, position, highestPosition);
     long floor = Math.max(options.positionMin(), EraClock.position(clock, highestPosition));
-    floor = Math.max(floor, content.tokenOrigin() + highestPosition + 1);
+    long origin = content.tokenOrigin();
+    for (long each : positions) {
+      // Only the first era adds the origin to its fencing tokens. Later eras begin above it.
+      floor = Math.max(floor, (each < origin ? origin + each : each) + 1);
+    }
     boolean hasAllVoters = !voters.isEmpty() && restoredNodes.containsAll(voters);
     return new StagedRestore(
         digest(backup), highestPosition, term, floor, options.members(), voters, hasAllVoters);

@@ -165,6 +165,26 @@ final class RestoreWithoutAReplicaTest {
     }
   }
 
+  /// A new directory has only the clock, so no earlier restore may put the store ahead of it.
+  @Test
+  void revisionsRiseThroughTwoRestoresInPlaceAndOneIntoANewDirectory() {
+    Runs.calmly(
+        () -> {
+          Site site = new Site("a");
+          site.backUpAndSpoil("a");
+          long last = 0;
+          for (String name : List.of("a", "a", "b")) {
+            site.nodes.values().forEach(Node::close);
+            site.nodes.clear();
+            site.restore(site.backup, name, 0);
+            var put = site.node(name).keyValues().bytes().put(new byte[] {1}, new byte[0]);
+            long revision = Dcore.await(put).revision();
+            assertTrue(revision > last, revision + " after " + last);
+            last = revision;
+          }
+        });
+  }
+
   @Test
   @Tag("slow")
   void manyLearnersFollowWithoutAMeshOfConnections() {
