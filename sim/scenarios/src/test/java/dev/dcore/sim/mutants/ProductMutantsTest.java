@@ -80,7 +80,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               NODE + "messaging/queue/HandlerWorker.java",
               "handlerThread.interrupt();",
               "",
-              58),
+              119),
           new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",
