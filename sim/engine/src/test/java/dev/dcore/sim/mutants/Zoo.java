@@ -1,6 +1,7 @@
 package dev.dcore.sim.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
 import dev.dcore.kernel.testing.Soak;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs mutants until an invariant is violated. A mutant must be killed by the invariants that
-/// every run checks, never by a test written for that mutant.
+/// every run checks, never by a test written for that mutant, and with a seed that passes without it.
 final class Zoo {
   /// The system property whose regular expression selects mutants by part of their name or path.
   static final String PROPERTY = "dcore.mutants";
@@ -101,9 +102,19 @@ final class Zoo {
       Predicate<String> kills) {
     LongFunction<List<String>> run = load(MutantCompiler.compile(mutant), scenario);
     for (int i = 0; i < seeds.size(); i++) {
-      List<String> violations = run.apply(seeds.get(i)).stream().filter(kills).toList();
+      long seed = seeds.get(i);
+      List<String> all = run.apply(seed);
+      assertFalse(all.toString().contains("OutOfMemoryError"), () -> "seed " + seed + ": " + all);
+      List<String> violations = all.stream().filter(kills).toList();
       if (!violations.isEmpty()) {
-        return new Killed(mutant, seeds.get(i), i + 1, violations.getFirst());
+        // `check` trusts a recorded seed, because a control run would double its time.
+        if (Soak.ON || seed != mutant.seed()) {
+          assertEquals(
+              List.of(),
+              load(UNCHANGED, scenario).apply(seed),
+              "seed " + seed + " also fails without " + mutant.name());
+        }
+        return new Killed(mutant, seed, i + 1, violations.getFirst());
       }
     }
     return null;

@@ -1,6 +1,5 @@
 package dev.dcore.sim.mutants;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.dcore.kernel.testing.ProjectRoot;
@@ -8,7 +7,6 @@ import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.scenario.RunResult;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -66,8 +64,6 @@ final class RareZooTest {
     if (killed == null) {
       throw new AssertionError(mutant.name() + " survived " + SEEDS_MAX + " seeds");
     }
-    assertEquals(
-        List.of(), Zoo.load(Map.of(), scenario).apply(killed.seed()), "without the mistake");
     return killed;
   }
 }
