@@ -102,11 +102,11 @@ final class SimScriptTest {
   }
 
   @Test
-  void thePageHasAllDirectives() throws IOException {
-    String page = Files.readString(Path.of("../docs/reference/script-directives.md"));
+  void theListHasAllDirectives() {
+    String list = sim("script", "list").out().replaceAll(" +", " ");
     for (Directive each : Directive.values()) {
-      String row = "| `" + each.form().replace("|", "\\|") + "` | " + each.does();
-      assertTrue(page.contains(row), row);
+      String row = each.form() + " " + each.does();
+      assertTrue(list.contains(row), row);
     }
   }
 
