@@ -386,6 +386,7 @@ public final class Carrier extends Thread {
     if (Internals.state(thread.virtual) == Internals.TERMINATED) {
       threads.remove(thread);
       thread.clock.release(Order.MACHINES);
+      thread.clock.onEnded();
       if (thread.isListed()) {
         platformThreads(thread.home).live.remove(thread);
       }

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs mutants until an invariant is violated. A mutant must be killed by the invariants that
-/// every run checks, never by a test written for that mutant, and with a seed that passes without it.
+/// every run checks, never by a test written for that mutant, and with a seed that passes without
+/// it.
 final class Zoo {
   /// The system property whose regular expression selects mutants by part of their name or path.
   static final String PROPERTY = "dcore.mutants";

@@ -197,4 +197,29 @@ final class ThreadLifeTest {
 
     Garbage.assertCollected(kept);
   }
+
+  /// A thread's last monitor may belong to the JDK, and lead to the threads of a parallel run.
+  @Test
+  void aThreadThatHasEndedKeepsNoMonitorInMemory() throws Exception {
+    List<Reference<Object>> monitors = new ArrayList<>();
+    List<Thread> ended = new ArrayList<>();
+    Runnable waitsInAMonitor =
+        () -> {
+          Object monitor = new Object();
+          monitors.add(new WeakReference<>(monitor));
+          synchronized (monitor) {
+            sleep(Duration.ofDays(1));
+          }
+        };
+
+    Runs.calmly(
+        () -> {
+          ended.add(Thread.startVirtualThread(waitsInAMonitor));
+          sleep(MINUTE);
+        });
+
+    assertEquals(1, monitors.size());
+    Garbage.assertCollected(monitors);
+    assertEquals(Thread.State.TERMINATED, ended.getFirst().getState());
+  }
 }

@@ -239,10 +239,22 @@ public final class ThreadClock {
     }
   }
 
-  void suspend() {
+  /// Releases the thread's last monitors, and forgets them. One is a node of the JDK's table of all
+  /// virtual threads, which may refer to a thread of another run, and would keep that run in
+  /// memory.
+  public void onEnded() {
+    releaseHeldMonitors();
+    held = null;
+  }
+
+  private void releaseHeldMonitors() {
     for (Held each = held; each != null; each = each.outer) {
       releaseMonitor(each.object);
     }
+  }
+
+  void suspend() {
+    releaseHeldMonitors();
     if (medium != null) {
       release(medium);
     }
