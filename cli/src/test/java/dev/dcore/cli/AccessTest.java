@@ -305,6 +305,8 @@ class AccessTest {
     run(options, "aggregate", "shared/due", "--publish=1").says(1, "billing has no right");
     run(options, "aggregate", "load").says(1, "billing has no right");
     run(options, "members").says(1, "billing has only rights by name");
+    String diagnosis = run(options, "doctor").out();
+    assertTrue(diagnosis.contains("answers, but was not checked: this needs a token"), diagnosis);
     List<String> owner = List.of("--data-dir=" + directory.resolve("n1"));
     assertTrue(
         run(owner, "access", "list").out().matches("(?s).*billing +- +- +shared/ +billing/.*"));

@@ -5,6 +5,7 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.cluster.AgentPorts;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
@@ -73,8 +74,20 @@ final class AgentChecks {
     try {
       checkThroughApi(name, name, client, "`dcore logs --agent " + client.name() + "`");
     } catch (IOException e) {
-      allFindings.add(Finding.wrong(name, name + " stopped answering: " + e.getMessage()));
+      allFindings.add(unchecked(name, e));
     }
+  }
+
+  /// Says why the check of a remote agent failed. One that refuses the caller may be healthy.
+  static Finding unchecked(String name, IOException failure) {
+    String reason = isDenial(failure) ? " answers, but was not checked: " : " stopped answering: ";
+    return Finding.wrong(name, name + reason + failure.getMessage());
+  }
+
+  private static boolean isDenial(IOException failure) {
+    return failure instanceof AdminClient.Refused refused
+        && (refused.code() == ErrorCode.PERMISSION_DENIED
+            || refused.code() == ErrorCode.UNAUTHENTICATED);
   }
 
   /// Compares the agents' responses, and returns all findings.
@@ -150,15 +163,17 @@ final class AgentChecks {
           check, agentLabel, node.client(dataDirectory).within(Witness.PROMPT), log.toString());
     } catch (IOException e) {
       allFindings.add(
-          Finding.wrong(
-              check,
-              agentLabel
-                  + " is running but does not answer ("
-                  + e.getMessage()
-                  + "): see its log, or stop it with kill -9 "
-                  + process.pid()
-                  + " and start it with "
-                  + startCommand()));
+          isDenial(e)
+              ? unchecked(check, e)
+              : Finding.wrong(
+                  check,
+                  agentLabel
+                      + " is running but does not answer ("
+                      + e.getMessage()
+                      + "): see its log, or stop it with kill -9 "
+                      + process.pid()
+                      + " and start it with "
+                      + startCommand()));
     }
   }
 

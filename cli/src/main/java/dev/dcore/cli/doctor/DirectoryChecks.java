@@ -3,6 +3,7 @@ package dev.dcore.cli.doctor;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.membership.NaturalOrder;
 import dev.dcore.node.Node;
@@ -55,6 +56,11 @@ final class DirectoryChecks {
       }
       if (cluster.isEmpty()) {
         findings.add(Finding.ok("cluster", "no cluster is recorded in " + directory));
+        for (Path home : homes(directory)) {
+          String command = "`dcore doctor --data-dir " + Output.quoted(home.toString()) + "`";
+          findings.add(
+              Finding.wrong("agent", "the agent in " + home + " was not checked: run " + command));
+        }
         return;
       }
       findings.add(
@@ -93,16 +99,24 @@ final class DirectoryChecks {
   /// agent's id, or to "" if the id cannot be read.
   static SequencedMap<Path, String> unrecorded(Path directory, ClusterFile cluster) {
     SequencedMap<Path, String> unrecorded = new LinkedHashMap<>();
-    try (Stream<Path> homes = Files.list(directory)) {
-      homes
-          .filter(home -> Files.exists(home.resolve("identity.0")))
-          .filter(home -> cluster.node(home.getFileName().toString()).isEmpty())
-          .sorted(Comparator.comparing(home -> home.getFileName().toString(), NaturalOrder.BY_NAME))
-          .forEach(home -> unrecorded.put(home, id(home)));
-    } catch (IOException | UncheckedIOException _) {
-      // Another check reports that the directory is unreadable.
+    for (Path home : homes(directory)) {
+      if (cluster.node(home.getFileName().toString()).isEmpty()) {
+        unrecorded.put(home, id(home));
+      }
     }
     return unrecorded;
+  }
+
+  /// Returns the subdirectories that belong to an agent.
+  private static List<Path> homes(Path directory) {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries
+          .filter(home -> Files.exists(home.resolve("identity.0")))
+          .sorted(Comparator.comparing(home -> home.getFileName().toString(), NaturalOrder.BY_NAME))
+          .toList();
+    } catch (IOException | UncheckedIOException _) {
+      return List.of(); // Another check reports that the directory is unreadable.
+    }
   }
 
   private static String id(Path home) {

@@ -47,7 +47,7 @@ final class RemoteChecks {
         }
         findings.add(Finding.wrong(entry, String.valueOf(e.getMessage())));
       } catch (IOException e) {
-        findings.add(Finding.wrong(entry, entry + " stopped answering: " + e.getMessage()));
+        findings.add(AgentChecks.unchecked(entry, e));
       }
     }
     findings.addAll(checks.conclude(checkedAgents.size() == agents.options().listed().size()));

@@ -101,6 +101,13 @@ class DoctorTest {
   }
 
   @Test
+  void theParentOfAnAgentsDirectoryIsNotCalledHealthy() throws Exception {
+    var _ = Node.identity(directory.resolve("a"));
+
+    assertWrong("the agent in " + directory.resolve("a") + " was not checked");
+  }
+
+  @Test
   void anAgentThatDiedIsWrongAndOneThatWasStoppedIsNot() throws Exception {
     ClusterFile cluster = ClusterPlan.make(directory, request()).cluster();
     Files.createDirectories(directory.resolve("n2"));
