@@ -329,25 +329,11 @@ class MonitoringTest {
   /// `-Ddcore.golden=rewrite` regenerates the table of alerts.
   @Test
   void thePageHasTheAlerts() throws IOException {
-    StringBuilder table =
-        new StringBuilder(
-            "| alert | severity | when | problem, and what to do |\n|---|---|---|---|\n");
+    StringBuilder table = new StringBuilder("| alert | severity | problem |\n|---|---|---|\n");
     for (Alert each : Alert.values()) {
-      String lasts = each.lasts().isZero() ? "" : " for " + each.lasts().toSeconds() + " s";
-      table
-          .append("| ")
-          .append(each.title())
-          .append(" | ")
-          .append(each.severity().label())
-          .append(" | `")
-          .append(each.expression())
-          .append('`')
-          .append(lasts)
-          .append(" | ")
-          .append(each.problem("AGENT", "N"))
-          .append(": ")
-          .append(each.remedy())
-          .append(" |\n");
+      table.append(
+          "| %s | %s | %s |\n"
+              .formatted(each.title(), each.severity().label(), each.problem("AGENT", "N")));
     }
     assertSection("alerts", table.toString());
   }
