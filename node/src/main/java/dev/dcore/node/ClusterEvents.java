@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A watch on user events, which delivers them in the order in which this node received them.
 /// Thread-safe, but only one thread should poll at a time.
 ///
-/// A watcher that falls 1,000 events behind loses the events that it missed, and [#lost] then
+/// A watcher that falls 1,024 events behind loses the events that it missed, and [#lost] then
 /// returns true.
 @Api
 public abstract class ClusterEvents implements Watch<ClusterEvent>, AutoCloseable {
