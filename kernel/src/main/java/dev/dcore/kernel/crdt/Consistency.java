@@ -11,8 +11,8 @@ public final class Consistency {
   /// Only the caller's replica, so the call succeeds even in a partition.
   public static final Consistency ONE = new Consistency(1);
 
-  /// More than half of the configured replicas that count. Temporary members and those without a
-  /// replica of the store do not, unless there are no others. Nor do unmarked members, once the
+  /// More than half of the replicas that count. With a replicated store, its voters do. Without
+  /// one, temporary members do not, unless there are no others. Nor do unmarked members, once the
   /// expected number of members is marked as lasting.
   public static final Consistency MAJORITY = new Consistency(-1);
 

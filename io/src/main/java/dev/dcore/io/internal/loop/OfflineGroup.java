@@ -99,6 +99,8 @@ public final class OfflineGroup {
       }
       for (Path directory : dataDirectories) {
         inDirectory(directory, () -> rights.saveSecrets(directory));
+        inDirectory(
+            directory, () -> RestoredExtras.restore(backup, contents, directory, options.notes()));
         inDirectory(directory, () -> replace(backup, directory, options, staged, replicated));
       }
     } finally {
@@ -225,7 +227,6 @@ public final class OfflineGroup {
   private static void replace(
       Path backup, Path directory, RestoreOptions options, StagedRestore staged, boolean replicated)
       throws IOException, InterruptedException {
-    RestoredExtras.restore(backup, directory, options.notes());
     GroupConfig config = GroupConfig.of(List.of());
     StateKind wanted = StateKind.of(options.state(), directory);
     OrderedBytes bytes = wanted.begin(directory);

@@ -39,12 +39,11 @@ final class RestoredExtras {
   /// @param notes a callback that receives a message if newer changes took precedence over the
   ///   backup
   /// @throws IOException if the backup cannot be read or merged
-  static void restore(Path backup, Path directory, Consumer<String> notes)
+  static void restore(Path backup, BackupContents contents, Path directory, Consumer<String> notes)
       throws IOException, InterruptedException {
     if (BackupFormat.version(backup) == BackupFormat.STORE_ONLY) {
       return;
     }
-    BackupContents contents = BackupContents.read(backup);
     NodeId self = IdentityDirectory.settle(directory);
     if (contents.dataTypes().isUsed() && !merge(backup, directory, self, notes, false)) {
       setAside(directory);
