@@ -5,13 +5,11 @@ import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.internal.platform.InlineReplies;
-import dev.dcore.io.internal.platform.OrderedSet;
 import dev.dcore.io.internal.platform.Upkeep;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.kernel.internal.store.KvAddition;
 import dev.dcore.kernel.internal.store.KvMessages;
-import dev.dcore.kernel.internal.store.watch.WatchMessages;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.store.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
@@ -25,34 +23,26 @@ import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.internal.base.Failures;
 import dev.dcore.node.internal.context.Scheduler;
-import dev.dcore.node.internal.endpoints.Caller;
-import dev.dcore.node.internal.endpoints.Events;
 import dev.dcore.node.internal.remote.CallFrames.Call;
 import dev.dcore.node.internal.remote.CallFrames.Kind;
 import dev.dcore.node.internal.remote.RemoteApi.Describe;
-import dev.dcore.node.internal.remote.RemoteApi.Notice;
-import dev.dcore.node.internal.store.KvApi;
-import dev.dcore.node.internal.store.MachineWatches;
 import dev.dcore.node.internal.store.PlainNotices;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A remote client's [KvStore], which reaches the cluster's keys through any agent. Commands and
 /// queries share one connection, the client's [CallPipeline]. So do short-lived watches
-/// ([BriefWatch]), which use long polling. Keep-alives and streaming watches use separate
-/// connections, so that a backlog of calls cannot delay them.
+/// ([BriefWatch]), which use long polling. Keep-alives and [WatchStreams] use separate connections,
+/// so that a backlog of calls cannot delay them.
 public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shared {
   /// The maximum number of [BriefWatch] polls in flight. A poll stays in flight even after its
   /// watcher gives up, so without a limit, abandoned polls could crowd out other calls.
@@ -63,12 +53,10 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
   private final Scheduler scheduler;
   private final Duration timeout;
   private final Duration keepAliveTimeout;
-  private final Set<StreamingWatch> streams = new OrderedSet<>();
+  private final WatchStreams streams;
   private final Semaphore pollPermits = new Semaphore(POLLS_MAX);
   private volatile RemoteApi.@Nullable Coordinator coordinator;
   private volatile boolean closed;
-
-  private record AgentStream(AdminClient agent, Events<Notice> events) {}
 
   private interface Decoder<T> {
     T decode(byte[] answer) throws MalformedFrame;
@@ -80,6 +68,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
     this.scheduler = remote.scheduler();
     this.timeout = timeout;
     this.keepAliveTimeout = keepAliveTimeout;
+    this.streams = new WatchStreams(failover, scheduler, timeout, this::canResumeWatches);
   }
 
   /// Returns the store's guarantees, which are fetched from an agent once and then cached.
@@ -209,7 +198,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
             // Fail over and end the watches: the agent may be partitioned, and its watches would
             // then silently receive nothing.
             failover.leave();
-            streams.forEach(StreamingWatch::end);
+            streams.endAt(_ -> true);
             throw e;
           }
         });
@@ -243,37 +232,19 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
 
   @Override
   public CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
-    RemoteApi.Watched request =
-        new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch), KvApi.Reports.of(options));
     return run(
         () -> {
-          AgentStream opened = failover.ask(true, timeout, agent -> openWatchOn(agent, request));
-          try {
-            StreamingWatch newStream = new StreamingWatch(opened);
-            streams.add(newStream);
-            if (closed) {
-              throw closed();
-            }
-            endIfOnOldAgent(newStream);
-            return newStream;
-          } catch (IOException | RuntimeException e) {
-            opened.events.close();
-            throw e;
-          }
+          Batches<KvUpdate> opened = streams.open(watch, options);
+          endWatchesOnOldAgent();
+          return opened;
         });
   }
 
-  /// Opens a watch stream on an agent. An agent whose replica has stopped still forwards calls, but
-  /// cannot serve a watch. Its refusal is converted to status 503, so that the client fails over.
-  private AgentStream openWatchOn(AdminClient agent, RemoteApi.Watched request) throws IOException {
+  private boolean canResumeWatches() {
     try {
-      return new AgentStream(agent, Caller.of(agent).stream(RemoteApi.WATCH, request));
-    } catch (AdminClient.Refused e) {
-      if (MachineWatches.meansNoReplica(e.code()) && failover.isReplaceable(agent)) {
-        throw new AdminClient.Refused(
-            HttpURLConnection.HTTP_UNAVAILABLE, e.code(), String.valueOf(e.getMessage()));
-      }
-      throw e;
+      return coordinator().shared() && describe().watches() == Guarantees.Watches.EVERY_CHANGE;
+    } catch (IOException _) {
+      return false;
     }
   }
 
@@ -281,15 +252,12 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
   /// store. Such watches could miss the client's writes, and their revisions cannot be compared
   /// with the new agent's. Does not block.
   void endWatchesOnOldAgent() {
-    streams.forEach(this::endIfOnOldAgent);
-  }
-
-  private void endIfOnOldAgent(StreamingWatch stream) {
-    if (!failover.isAt(stream.agent)) {
+    Predicate<AdminClient> old = agent -> !failover.isAt(agent);
+    if (streams.isAt(old)) {
       scheduler.execute(
           () -> {
-            if (!closed && mayChangeStores() && !failover.isAt(stream.agent)) {
-              stream.end();
+            if (!closed && mayChangeStores()) {
+              streams.endAt(old);
             }
           });
     }
@@ -299,62 +267,8 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
   @Override
   public void close() {
     closed = true;
-    streams.forEach(StreamingWatch::end);
+    streams.close();
     remote.forget(this);
-  }
-
-  /// A watch that receives its updates as a stream from one agent.
-  private final class StreamingWatch implements Batches<KvUpdate> {
-    private final AdminClient agent;
-    private final Events<Notice> events;
-    private final long position;
-
-    /// Blocks until the stream's first line arrives, which has the watch's starting revision.
-    StreamingWatch(AgentStream opened) throws IOException {
-      this.agent = opened.agent;
-      this.events = opened.events;
-      this.position = present(readNotice(events).revision());
-    }
-
-    @Override
-    public long position() {
-      return position;
-    }
-
-    @Override
-    public CompletableFuture<List<KvUpdate>> next() {
-      return run(
-          () -> {
-            try {
-              return List.of(WatchMessages.UPDATES.decode(present(readNotice(events).notice())));
-            } catch (IOException e) {
-              throw closed ? closed() : e;
-            }
-          });
-    }
-
-    @Override
-    public void end() {
-      streams.remove(this);
-      events.close();
-    }
-  }
-
-  private static Notice readNotice(Events<Notice> events) throws IOException {
-    try {
-      return Objects.requireNonNull(
-          events.next(Long.MAX_VALUE), "a read without a deadline timed out");
-    } catch (IOException e) {
-      throw new IOException("the watch lost its connection to the agent: " + e.getMessage(), e);
-    }
-  }
-
-  /// Returns a field of the agent's response, or throws if the field is missing.
-  private static <T> T present(@Nullable T field) throws IOException {
-    if (field == null) {
-      throw new IOException("the agent's answer is incomplete");
-    }
-    return field;
   }
 
   private <T> CompletableFuture<T> run(Callable<T> call) {
@@ -370,7 +284,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
     return result;
   }
 
-  private static <T> void complete(CompletableFuture<T> result, Callable<T> call) {
+  static <T> void complete(CompletableFuture<T> result, Callable<T> call) {
     try {
       result.complete(call.call());
     } catch (Exception e) {
@@ -385,7 +299,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shar
         : new KvStoreFailed(ErrorCode.of(cause), String.valueOf(cause.getMessage()));
   }
 
-  private static IllegalStateException closed() {
+  static IllegalStateException closed() {
     return new IllegalStateException("the client's store is closed");
   }
 }

@@ -35,6 +35,7 @@ import dev.dcore.node.Configuration;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyValues;
+import dev.dcore.node.KeyWatch;
 import dev.dcore.node.Node;
 import dev.dcore.node.Setting;
 import dev.dcore.node.admin.AdminClient;
@@ -768,6 +769,36 @@ final class TeamsTest {
       KvWatch watch = new KvWatch(KeyRange.ofPrefix(utf8("w/")), first);
       for (var opened : List.of(keys.watch(watch), keys.watchBriefly(watch))) {
         assertEquals(second, opened.get().next().get().getFirst().revision());
+      }
+    }
+  }
+
+  /// The last watch is so far behind that it has left the stream.
+  @Test
+  void aRevocationEndsAllWatchesThatShareAStream() throws Exception {
+    var keys = agent.node().keyValues().bytes();
+    try (DcoreClient client = javaClient(granted("twins", "twins"))) {
+      KvWatch range = new KvWatch(KeyRange.ofPrefix(utf8("twins")), 0);
+      List<KeyWatch> watches = new ArrayList<>();
+      while (watches.size() < 3) {
+        watches.add(client.keyValues().bytes().watch(range).get());
+      }
+      long allowed = 0;
+      for (int i = 0; i < 40; i++) {
+        allowed = keys.put(utf8("twins"), new byte[10_000]).get().revision();
+        for (KeyWatch each : watches.subList(0, i == 0 ? 3 : 2)) {
+          assertEquals(allowed, each.next(PATIENCE).orElseThrow().revision());
+        }
+      }
+
+      owner.delete("/v1/access", "name", "twins");
+      var _ = keys.put(utf8("twins"), utf8("secret")).get();
+
+      for (KeyWatch each : watches) {
+        for (var next = each.poll(PATIENCE); next != null; next = each.poll(PATIENCE)) {
+          assertTrue(next.revision() <= allowed);
+        }
+        assertTrue(each.isClosed());
       }
     }
   }
