@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -36,6 +37,11 @@ public abstract class Records<T> {
 
   /// Reads a record in a transaction, like [TextTransaction#get].
   public abstract Optional<T> getIn(TextTransaction transaction, String key)
+      throws GroupFailed, InterruptedException;
+
+  /// Reads several records in a transaction, like [TextTransaction#getAll].
+  public abstract SortedMap<String, T> getAllIn(
+      TextTransaction transaction, Collection<String> keys)
       throws GroupFailed, InterruptedException;
 
   /// Returns the records whose keys begin with `prefix`, like [TextTransaction#list].

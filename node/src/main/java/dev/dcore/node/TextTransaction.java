@@ -3,8 +3,10 @@ package dev.dcore.node;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.node.internal.base.Fakes;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The reads and writes of one [TextKeyValues#transact] call. Pass it to a queue, job or durable
 /// topic to include their operations in the commit. Not thread-safe. Its methods throw
@@ -18,6 +20,18 @@ public abstract class TextTransaction {
   ///
   /// @return empty if the key does not exist
   public abstract Optional<String> get(String key) throws GroupFailed, InterruptedException;
+
+  /// Reads several keys, like [#get] for each, but in about one round trip.
+  ///
+  /// @return the keys that exist, and their values
+  public SortedMap<String, String> getAll(Collection<String> keys)
+      throws GroupFailed, InterruptedException {
+    SortedMap<String, String> found = new TreeMap<>();
+    for (String key : keys) {
+      get(key).ifPresent(value -> found.put(key, value));
+    }
+    return found;
+  }
 
   /// Returns the keys with this prefix and their values, including this transaction's own writes.
   /// The transaction conflicts if another write adds, changes or deletes such a key before the

@@ -8,12 +8,14 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.TextTransaction;
 import dev.dcore.node.internal.base.Texts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -135,12 +137,44 @@ public final class OptimisticTransaction extends TextTransaction {
     }
     Optional<KvItem> found = cache.get(key);
     if (found == null) {
-      // A stale local read is safe: the commit detects it.
-      found = Utf8KeyValues.await(store.get(Texts.utf8(key), ReadLevel.LOCAL));
+      found = Utf8KeyValues.await(fetch(key));
       cache.put(key, found);
     }
     readSet.add(key);
     return found.map(KvItem::value);
+  }
+
+  /// A stale local read is safe: the commit detects it.
+  private CompletableFuture<Optional<KvItem>> fetch(String key) {
+    return store.get(Texts.utf8(key), ReadLevel.LOCAL);
+  }
+
+  @Override
+  public SortedMap<String, String> getAll(Collection<String> keys)
+      throws GroupFailed, InterruptedException {
+    prefetch(keys);
+    return super.getAll(keys);
+  }
+
+  /// Caches the keys that [#read] would have to fetch, with all requests in flight at once. Keys
+  /// beyond what a commit can compare are left to [#read].
+  void prefetch(Collection<String> keys) throws GroupFailed, InterruptedException {
+    requireRunning();
+    Map<String, CompletableFuture<Optional<KvItem>>> requests = new TreeMap<>();
+    try {
+      for (String key : keys) {
+        boolean known =
+            cache.containsKey(key) || writeSet.containsKey(key) || listed.prefixOf(key) != null;
+        if (!known && requests.size() < StoreLimits.DEFAULT.operationsMax()) {
+          var _ = requests.computeIfAbsent(key, this::fetch);
+        }
+      }
+      for (var each : requests.entrySet()) {
+        cache.put(each.getKey(), Utf8KeyValues.await(each.getValue()));
+      }
+    } finally {
+      requests.values().forEach(each -> each.cancel(false));
+    }
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.dcore.node.internal.base.evolution.UnknownFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -81,6 +82,17 @@ public final class StoredRecords<T> extends Records<T> {
       throws GroupFailed, InterruptedException {
     Optional<byte[]> bytes = OptimisticTransaction.of(transaction).read(full(key));
     return bytes.isEmpty() ? Optional.empty() : Optional.of(decode(full(key), bytes.get()));
+  }
+
+  @Override
+  public SortedMap<String, T> getAllIn(TextTransaction transaction, Collection<String> keys)
+      throws GroupFailed, InterruptedException {
+    OptimisticTransaction.of(transaction).prefetch(keys.stream().map(this::full).toList());
+    SortedMap<String, T> records = new TreeMap<>();
+    for (String key : keys) {
+      getIn(transaction, key).ifPresent(value -> records.put(key, value));
+    }
+    return records;
   }
 
   @Override

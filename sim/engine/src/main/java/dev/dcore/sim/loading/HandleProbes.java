@@ -119,8 +119,9 @@ final class HandleProbes implements ClassFileTransformer {
     }
     return switch (api + "." + name) {
       case "TextKeyValues.transact" -> Role.TRANSACTION;
-      case "TextTransaction.get", "Job.body" -> Role.LOCAL_READ;
-      case "TextTransaction.list", "Records.getIn", "Records.listIn" -> Role.LOCAL_READ;
+      case "TextTransaction.get", "TextTransaction.getAll", "Job.body" -> Role.LOCAL_READ;
+      case "TextTransaction.list", "Records.getIn", "Records.getAllIn", "Records.listIn" ->
+          Role.LOCAL_READ;
       case "TextTransaction.put", "TextTransaction.delete" -> Role.BUFFERED_WRITE;
       case "TextTransaction.awaitNextAttempt" -> Role.CONFLICT;
       case "JobQueue.handle" -> Role.ATTEMPT;

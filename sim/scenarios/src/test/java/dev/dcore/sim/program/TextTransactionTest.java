@@ -9,13 +9,17 @@ import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.Records;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.TextTransaction;
+import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.internal.context.Scheduler;
 import dev.dcore.node.internal.store.HotKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -106,6 +110,72 @@ class TextTransactionTest {
       // Per caller: one command conflicts, one finds the second hot key, and one succeeds.
       assertTrue(commands <= 3L * crowd, commands + " commands");
     }
+  }
+
+  @Test
+  void getAllReadsAHundredKeysInAboutOneRoundTrip() throws Exception {
+    Node node = LocalCluster.start(1, NodeBuilder::admin).node(1);
+    TextKeyValues store = DcoreClient.connect(node.dataDirectory()).keyValues();
+    Records<Integer> numbers = store.records("n/", Integer.class);
+    Map<String, Integer> stored = new TreeMap<>();
+    for (int i = 0; i < 100; i++) {
+      numbers.put("" + i, i);
+      stored.put("" + i, i);
+    }
+    Map<String, String> listed = store.list("n/");
+
+    long inTurn =
+        nanos(
+            store,
+            tx -> {
+              for (String key : listed.keySet()) {
+                assertTrue(tx.get(key).isPresent());
+              }
+            });
+    long texts = nanos(store, tx -> assertEquals(listed, tx.getAll(listed.keySet())));
+    long records = nanos(store, tx -> assertEquals(stored, numbers.getAllIn(tx, stored.keySet())));
+
+    assertTrue(Math.max(texts, records) < inTurn / 10, texts + ", " + records + ", " + inTurn);
+  }
+
+  private interface Reads {
+    void run(TextTransaction tx) throws Exception;
+  }
+
+  /// Returns the simulated time of the reads, without that of the commit.
+  private static long nanos(TextKeyValues store, Reads reads) throws Exception {
+    return store.transact(
+        tx -> {
+          long startNanos = Simulated.nanos();
+          reads.run(tx);
+          return Simulated.nanos() - startNanos;
+        });
+  }
+
+  @Test
+  void getAllSeesOwnWritesAndConflictsLikeGet() throws Exception {
+    TextKeyValues store = LocalCluster.start(1).node(1).keyValues();
+    store.put("changed", "old");
+    store.put("deleted", "old");
+    List<Map<String, String>> attempts = new ArrayList<>();
+
+    store.transact(
+        tx -> {
+          tx.put("own", "new");
+          tx.delete("deleted");
+          attempts.add(tx.getAll(List.of("own", "deleted", "changed", "added", "changed")));
+          if (attempts.size() < 3) {
+            store.put(attempts.size() == 1 ? "changed" : "added", "new");
+          }
+          return null;
+        });
+
+    assertEquals(
+        List.of(
+            Map.of("own", "new", "changed", "old"),
+            Map.of("own", "new", "changed", "new"),
+            Map.of("own", "new", "changed", "new", "added", "new")),
+        attempts);
   }
 
   private static int increment(TextTransaction keys, String key) throws Exception {
