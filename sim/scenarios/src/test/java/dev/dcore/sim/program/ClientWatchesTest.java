@@ -21,6 +21,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ final class ClientWatchesTest {
   private LocalCluster cluster;
   private AdminClient agent;
   private DcoreClient client;
+  private Node writer;
   private int ownWatches;
 
   @BeforeEach
@@ -53,6 +55,7 @@ final class ClientWatchesTest {
     agent = admin(cluster.node(1));
     List<AdminClient> agents = List.of(agent, admin(cluster.node(2)));
     client = DcoreClient.of(() -> agents);
+    writer = cluster.node(3);
     var _ = write(1, 1);
     ownWatches = streams();
   }
@@ -146,6 +149,29 @@ final class ClientWatchesTest {
     }
   }
 
+  /// A watch that left a stream could resume on another agent's data without noticing.
+  @Test
+  void watchesOfAStandaloneStoreKeepTheirOwnStreams() throws Exception {
+    writer =
+        Node.builder()
+            .name("alone")
+            .bind("127.0.0.1:0")
+            .sharedKeys(false)
+            .dataDirectory(Files.createTempDirectory("alone"))
+            .admin()
+            .start();
+    agent = admin(writer);
+    client = DcoreClient.of(() -> List.of(agent));
+    var _ = write(1, 1);
+    int before = streams();
+    List<UpdateWatch> pair = watches(2);
+    List<Long> written = write(2, 1);
+
+    assertEquals(written, take(pair.getFirst(), 2));
+    assertEquals(written, take(pair.getLast(), 2));
+    assertEquals(before + 2, streams());
+  }
+
   private static AdminClient admin(Node node) throws IOException {
     return AdminClient.of(
         AgentFacts.read(node.dataDirectory()).orElseThrow(), node.dataDirectory());
@@ -189,7 +215,7 @@ final class ClientWatchesTest {
   private List<Long> write(int count, int bytes) throws Exception {
     List<Long> revisions = new ArrayList<>();
     while (revisions.size() < count) {
-      var put = cluster.node(3).keyValues().bytes().put(utf8("w/key"), new byte[bytes]);
+      var put = writer.keyValues().bytes().put(utf8("w/key"), new byte[bytes]);
       revisions.add(Dcore.await(put).revision());
     }
     return revisions;
