@@ -131,11 +131,9 @@ public class LinearizableStore implements Registry, AutoCloseable {
     if (permits < 1 || permits > 500) {
       throw new IllegalArgumentException("a semaphore must have 1 to 500 permits, not " + permits);
     }
-    String prefix = Names.prefix("permits", name);
     return newQueueLock(
         name,
-        new StoreLock.Queue(
-            prefix + permits + StoreLock.PERMITS_SEPARATOR, prefix, prefix, permits),
+        StoreLock.Queue.ofPermits(Names.prefix("permits", name), permits),
         exclusiveQueue("gate", name));
   }
 

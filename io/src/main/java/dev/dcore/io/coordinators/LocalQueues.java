@@ -22,8 +22,8 @@ final class LocalQueues {
   /// lock.
   static final int ADMITTED_MAX = 4;
 
-  /// The same limit for callers that do not exclude each other, such as readers. It is higher
-  /// because they acquire the lock together.
+  /// The same limit for callers that do not exclude each other, such as readers and a semaphore's
+  /// callers. It is higher because they acquire the lock together.
   static final int SHARING_ADMITTED_MAX = 64;
 
   private final Map<String, WaitQueue> queues = new HashMap<>();

@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 /// dcore/lock/NAME/r/ID        a contender for the read lock
 /// dcore/election/NAME/ID      a candidate
 /// dcore/election/NAME/#ID     a holder of the shared lock that keeps the election leaderless
-/// dcore/permits/NAME/ID       a contender that holds a semaphore permit, or is next in line
-/// dcore/gate/NAME/ID          a contender that queues for a semaphore permit
+/// dcore/permits/NAME/ID       a contender for a semaphore permit
+/// dcore/gate/NAME/ID          a contender that queues for a permit beside a program of 0.7
 /// dcore/barrier/NAME/...      see StoreBarrier
 /// dcore/counter/NAME          a counter's value, in decimal digits
 /// dcore/group/NAME/PROGRAM    the tags of a group's participant

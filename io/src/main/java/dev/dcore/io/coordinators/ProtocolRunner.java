@@ -81,6 +81,9 @@ final class ProtocolRunner {
   /// What the store must have for a holder's writes. Set before [#held] completes.
   volatile Fence fence = Fence.NONE;
 
+  /// The [Claim#blockerKey] of a claim that has to wait. Set before [#grantedAtOnce] completes.
+  volatile byte @Nullable [] blockerKey;
+
   /// Whether a local successor may begin before the store has deleted this holder's key. It may not
   /// if one of this holder's writes can still arrive.
   volatile boolean mayHandOver = true;
@@ -154,7 +157,12 @@ final class ProtocolRunner {
         lastError = reason;
         isFailing = true;
       }
-      case HolderEffect.Waits _ -> grantedAtOnce.complete(false);
+      case HolderEffect.Waits _ -> {
+        if (protocol instanceof Claim claim) {
+          blockerKey = claim.blockerKey();
+        }
+        grantedAtOnce.complete(false);
+      }
       case HolderEffect.Ended(String reason) -> {
         loop.remove(this);
         end(reason);
@@ -169,24 +177,40 @@ final class ProtocolRunner {
     requestedWatches.add(request);
     Claim claim = protocol instanceof Claim waiter ? waiter : null;
     LocalHandovers.Predecessor local = claim == null ? null : loop.handovers().find(claim);
-    if (claim == null || local == null) {
+    if (claim != null && local != null) {
+      // The predecessor is in this process. When it releases the lock, tell the claim that no keys
+      // are ahead of it, as the store would.
+      KvAnswer nothingAhead = new KvAnswer.Found(watch.from(), List.of(), false);
+      endLocalWait =
+          local.await(claim, () -> onResult(() -> onAnswer(request, nothingAhead, null)));
+    } else if (claim == null || !loop.handovers().hasAllPeersAhead(claim)) {
       watchStore(request, watch);
       return;
     }
-    // The predecessor is in this process. When it releases the lock, tell the claim that no keys
-    // are ahead of it, as the store would.
-    KvAnswer nothingAhead = new KvAnswer.Found(watch.from(), List.of(), false);
-    endLocalWait = local.await(claim, () -> onResult(() -> onAnswer(request, nothingAhead, null)));
     loop.runAfter(LocalHandovers.WATCH_DELAY, () -> watchStore(request, watch));
   }
 
   private void watchStore(int request, KvWatch watch) {
     if (requestedWatches.contains(request)) {
       var _ =
-          (protocol instanceof Claim ? loop.watches().watch(watch) : loop.store().watch(watch))
+          open(watch)
               .whenComplete(
                   (opened, failure) -> onResult(() -> onWatchOpened(request, opened, failure)));
     }
+  }
+
+  private CompletableFuture<KvStore.Notices> open(KvWatch watch) {
+    if (protocol instanceof Claim claim) {
+      return claim.place().isRanked()
+          ? loop.watches().watchQueue(watch)
+          : loop.watches().watch(watch);
+    }
+    return loop.store().watch(watch);
+  }
+
+  /// Tells a claim that another one has released its permit. Runs on the loop.
+  void onReleased(byte[] key) {
+    onResult(() -> step(new HolderInput.Released(key)));
   }
 
   void end(String reason) {

@@ -238,7 +238,7 @@ final class SessionLoop implements AutoCloseable {
                 return;
               }
               session.add(claim, runner);
-              handovers.add(place, claim, runner);
+              handovers.add(claim, runner);
               // If the store reports that the lease is gone, end the session. Holders are then
               // notified at once, and waiting contenders retry in a new session.
               var _ =

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number of watches that one program opens while it waits for locks and barriers. A
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// the number of watches, and each long-lived watch occupies a connection to a server.
 ///
 /// The first few waiters each get a dedicated watch in the store. Further waiters share one watch
-/// on all keys of the same kind, such as all lock keys, and the changes are filtered locally.
+/// on all keys of the same kind, such as all lock keys, and the changes are filtered locally. The
+/// waiters for one semaphore all watch the same keys, so they share even a dedicated watch.
 ///
 /// Invariant: a watcher receives every change in its range from its start revision on, or a
 /// [WatchNotice.Resync], which tells it to read the range again. Thread-safe.
@@ -36,7 +38,7 @@ final class SharedWatches {
   private static final int NOTICES_MAX = 256;
 
   private final KvStore store;
-  private final Map<String, SharedWatch> byKind = new HashMap<>();
+  private final Map<String, SharedWatch> byPrefix = new HashMap<>();
 
   /// The number of dedicated watches that are open or opening.
   private int dedicatedCount;
@@ -47,26 +49,44 @@ final class SharedWatches {
 
   /// Like [KvStore#watch], but all keys in the range must be of the same kind ([Names#kind]).
   synchronized CompletableFuture<KvStore.Notices> watch(KvWatch watch) {
-    if (dedicatedCount < DEDICATED_MAX) {
-      dedicatedCount++;
-      return store
-          .watchBriefly(watch)
-          .whenComplete(
-              (_, failure) -> {
-                if (failure != null) {
-                  releaseDedicated();
-                }
-              })
-          .thenApply(DedicatedWatch::new);
-    }
-    String kind = Names.kind(watch.range().from());
-    SharedWatch existing = byKind.get(kind);
-    SharedWatch shared = existing == null ? new SharedWatch(kind, watch.from()) : existing;
+    return dedicatedCount < DEDICATED_MAX
+        ? openDedicated(watch)
+        : share(Names.kind(watch.range().from()), watch, store::watch);
+  }
+
+  /// Like [#watch], for all keys with the prefix of a semaphore.
+  synchronized CompletableFuture<KvStore.Notices> watchQueue(KvWatch watch) {
+    String prefix = Names.text(watch.range().from());
+    return dedicatedCount < DEDICATED_MAX || byPrefix.containsKey(prefix)
+        ? share(prefix, watch, this::openDedicated)
+        : watch(watch);
+  }
+
+  private CompletableFuture<KvStore.Notices> openDedicated(KvWatch watch) {
+    dedicatedCount++;
+    return store
+        .watchBriefly(watch)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                releaseDedicated();
+              }
+            })
+        .thenApply(DedicatedWatch::new);
+  }
+
+  /// Joins the shared watch on a prefix, and opens it if necessary.
+  private CompletableFuture<KvStore.Notices> share(
+      String prefix, KvWatch watch, Function<KvWatch, CompletableFuture<KvStore.Notices>> open) {
+    SharedWatch existing = byPrefix.get(prefix);
+    SharedWatch shared = existing == null ? new SharedWatch(prefix, watch.from()) : existing;
     Watcher watcher = new Watcher(shared, watch);
     shared.add(watcher);
     if (existing == null) {
-      byKind.put(kind, shared);
-      shared.open();
+      byPrefix.put(prefix, shared);
+      var _ =
+          open.apply(new KvWatch(KeyRange.ofPrefix(Bytes.utf8(prefix)), watch.from()))
+              .whenComplete(shared::onOpened);
     }
     return shared.opened.thenApply(_ -> watcher);
   }
@@ -103,10 +123,10 @@ final class SharedWatches {
     }
   }
 
-  /// A single watch in the store that covers all keys of one kind. It is closed when its last
+  /// A single watch in the store that covers all keys with a prefix. It is closed when its last
   /// watcher leaves.
   private final class SharedWatch {
-    private final String kind;
+    private final String prefix;
     private final long from;
     private final CompletableFuture<KvStore.Notices> opened = new CompletableFuture<>();
     private final Set<Watcher> watchers = new LinkedHashSet<>();
@@ -115,23 +135,16 @@ final class SharedWatches {
     /// Changes up to this revision cannot be replayed from [#recent].
     private long evictedThrough;
 
-    SharedWatch(String kind, long from) {
-      this.kind = kind;
+    SharedWatch(String prefix, long from) {
+      this.prefix = prefix;
       this.from = from;
       this.evictedThrough = from - 1;
-    }
-
-    void open() {
-      var _ =
-          store
-              .watch(new KvWatch(KeyRange.ofPrefix(Bytes.utf8(kind)), from))
-              .whenComplete(this::onOpened);
     }
 
     private void onOpened(KvStore.Notices notices, @Nullable Throwable failure) {
       synchronized (SharedWatches.this) {
         if (failure != null) {
-          byKind.remove(kind, this);
+          byPrefix.remove(prefix, this);
           opened.completeExceptionally(failure);
           return;
         }
@@ -160,7 +173,7 @@ final class SharedWatches {
         KvStore.Notices notices, List<WatchNotice> batch, @Nullable Throwable failure) {
       synchronized (SharedWatches.this) {
         if (failure != null) {
-          byKind.remove(kind, this);
+          byPrefix.remove(prefix, this);
           List.copyOf(watchers).forEach(watcher -> watcher.fail(failure));
           return;
         }
@@ -190,7 +203,7 @@ final class SharedWatches {
 
     void remove(Watcher watcher) {
       if (watchers.remove(watcher) && watchers.isEmpty()) {
-        byKind.remove(kind, this);
+        byPrefix.remove(prefix, this);
         opened.join().end();
       }
     }

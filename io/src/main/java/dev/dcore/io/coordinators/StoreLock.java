@@ -3,6 +3,7 @@ package dev.dcore.io.coordinators;
 import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.recipes.locks.Claim;
 import dev.dcore.kernel.internal.recipes.locks.TokenBase;
 import dev.dcore.kernel.internal.store.TokenOrigin;
@@ -26,8 +27,9 @@ import org.slf4j.LoggerFactory;
 /// The callers within one program first wait in a local queue ([LocalQueues]), which admits a few
 /// of them at a time to the store's queue. A *turn* is a caller's place in the local queue.
 ///
-/// A semaphore's contenders first acquire an exclusive *gate* lock, so only one of them at a time
-/// waits for a permit and watches the holders.
+/// A program of 0.7 waits for a permit while it holds the semaphore's *gate*, an exclusive lock. It
+/// takes the permit only if nobody else is waiting in the semaphore's queue, so a busy queue would
+/// starve it. A caller that has to wait behind such a program therefore queues at the gate too.
 ///
 /// Invariant: an acquisition either returns a grant that was held at that moment, or withdraws its
 /// claim from the queue.
@@ -38,9 +40,9 @@ final class StoreLock extends Lock {
   /// caller that has no timeout would hang silently.
   private static final long WARN_NANOS = 30_000_000_000L;
 
-  /// Timeout of the first attempt to acquire a semaphore's gate. It grows with each attempt, up to
-  /// [#WAIT_MAX].
-  private static final Duration GATE_WAIT_FIRST = Duration.ofSeconds(1);
+  /// The minimum wait at a semaphore's gate. Callers without a timeout would otherwise return to
+  /// the semaphore's queue at once, and keep it busy.
+  private static final long GATE_WAIT_NANOS = 1_000_000_000L;
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(4);
 
@@ -55,11 +57,12 @@ final class StoreLock extends Lock {
   /// Initial interval at which a caller that is past its timeout rechecks that the lock is free.
   private static final Duration RECHECK_FIRST = Duration.ofMillis(40);
 
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
-  private static final Duration BACKOFF_MAX = Duration.ofMillis(400);
-
   /// The key of a semaphore's contender contains the number of permits, followed by this separator.
-  static final String PERMITS_SEPARATOR = "of";
+  private static final String PERMITS_SEPARATOR = "of";
+
+  /// Follows the separator, except in the keys of 0.7. Those have a hexadecimal digit there, so
+  /// they sort first.
+  private static final String UNGATED = "q";
 
   private final SessionLoop loop;
   private final String name;
@@ -82,6 +85,10 @@ final class StoreLock extends Lock {
 
     static Queue ofWriters(String prefix) {
       return new Queue(prefix + "w/", prefix, prefix, 1);
+    }
+
+    static Queue ofPermits(String prefix, int permits) {
+      return new Queue(prefix + permits + PERMITS_SEPARATOR + UNGATED, prefix, prefix, permits);
     }
 
     /// Returns the queue of a read lock.
@@ -158,7 +165,7 @@ final class StoreLock extends Lock {
   }
 
   SessionGrant acquireBy(long deadline) throws KvStoreFailed, InterruptedException {
-    try (LocalQueues.Turn turn = loop.callers().join(id(), queue.isExclusive())) {
+    try (LocalQueues.Turn turn = loop.callers().join(id(), isExclusive())) {
       awaitAdmission(turn, deadline);
       SessionGrant grant = acquire(turn, deadline);
       turn.granted();
@@ -278,72 +285,14 @@ final class StoreLock extends Lock {
       SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline)
       throws KvStoreFailed, InterruptedException {
     StoreLock gateLock = gate;
-    if (gateLock == null) {
-      return enterQueue(session, turn, deadline);
-    }
-    try (SessionGrant _ = acquireGate(gateLock, session, turn, deadline)) {
-      var _ = requireSamePermits(deadline);
-      return enterQueue(session, turn, deadline);
-    }
-  }
-
-  /// Acquires a semaphore's gate. While a permit is free, others hold the gate only briefly, so the
-  /// caller keeps trying past its timeout. Between attempts, the caller leaves the gate's queue to
-  /// check for a free permit. Each attempt waits longer than the last, or else under contention no
-  /// caller would stay queued long enough to reach the front.
-  private SessionGrant acquireGate(
-      StoreLock gate, SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline)
-      throws KvStoreFailed, InterruptedException {
-    long giveUpNanos = Math.max(deadline, System.nanoTime() + STALL_NANOS);
-    Backoff backoff = new Backoff(GATE_WAIT_FIRST, WAIT_MAX);
-    while (true) {
-      long wait = backoff.next().toNanos();
-      try {
-        return gate.enter(
-            session, turn, Math.clamp(System.nanoTime() + wait, deadline, giveUpNanos));
-      } catch (NotGranted e) {
-        if (!e.taken()
-            || System.nanoTime() >= giveUpNanos
-            || requireSamePermits(deadline).size() >= queue.permits) {
-          throw e;
-        }
+    SessionGrant grant = enterQueue(session, turn, deadline, false);
+    if (grant == null && gateLock != null) {
+      long gateDeadline = Math.max(deadline, System.nanoTime() + GATE_WAIT_NANOS);
+      try (SessionGrant _ = gateLock.enter(session, turn, gateDeadline)) {
+        grant = enterQueue(session, turn, deadline, true);
       }
     }
-  }
-
-  /// Returns the keys of a semaphore's queue, and checks that all contenders use the same number of
-  /// permits. A contender with a higher number would exceed the limit that the holders rely on.
-  private List<KvItem> requireSamePermits(long deadline)
-      throws KvStoreFailed, InterruptedException {
-    List<KvItem> items = holders(SessionLoop.answerBy(deadline));
-    for (KvItem each : items) {
-      String key = Names.text(each.key());
-      int separator = key.indexOf(PERMITS_SEPARATOR, queue.rootPrefix.length());
-      if (separator > 0 && !key.startsWith(queue.ownPrefix)) {
-        throw new IllegalArgumentException(
-            "others hold %s with %s permits, not %d: use the same number everywhere"
-                .formatted(
-                    name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
-      }
-    }
-    return items;
-  }
-
-  private List<KvItem> holders(long deadline) throws KvStoreFailed, InterruptedException {
-    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
-    while (true) {
-      try {
-        return StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix), deadline);
-      } catch (KvStoreFailed e) {
-        if (e.code().isDenial()) {
-          throw e;
-        }
-        if (System.nanoTime() >= deadline) {
-          throw storeUnavailable(String.valueOf(e.getMessage()));
-        }
-        Thread.sleep(backoff.next());
-      }
-    }
+    return Invariant.present(grant, "only a semaphore's caller without the gate yields");
   }
 
   @Override
@@ -366,8 +315,9 @@ final class StoreLock extends Lock {
     return new Contender(Names.text(item.value()), offset + revision);
   }
 
-  private SessionGrant enterQueue(
-      SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline)
+  /// @return null if the caller has left the queue again, because it must acquire the gate first
+  private @Nullable SessionGrant enterQueue(
+      SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline, boolean holdsGate)
       throws KvStoreFailed, InterruptedException {
     long responseDeadline = SessionLoop.answerBy(deadline);
     Claim.Place place = place(queue, awaitLease(session, responseDeadline));
@@ -375,6 +325,12 @@ final class StoreLock extends Lock {
     turn.entered();
     boolean granted = false;
     try {
+      if (gate != null && loop.awaitDone(claim.grantedAtOnce, responseDeadline)) {
+        byte[] blocker = claim.blockerKey;
+        if (blocker != null && isGated(Names.text(blocker)) && !holdsGate) {
+          return null;
+        }
+      }
       // Wait for the grant. After a timeout, still wait to learn whether the lock was free.
       if (!loop.awaitDone(claim.held, deadline)
           && !loop.awaitDone(claim.grantedAtOnce, responseDeadline)) {
@@ -398,6 +354,24 @@ final class StoreLock extends Lock {
     }
   }
 
+  /// Whether a key in this semaphore's queue belongs to a program of 0.7.
+  ///
+  /// @throws IllegalArgumentException if its contender uses another number of permits
+  private boolean isGated(String key) {
+    int separator = key.indexOf(PERMITS_SEPARATOR, queue.rootPrefix.length());
+    if (separator > 0 && !key.startsWith(peerPrefix())) {
+      throw new IllegalArgumentException(
+          "others hold %s with %s permits, not %d: use the same number everywhere"
+              .formatted(name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
+    }
+    return !key.startsWith(queue.ownPrefix);
+  }
+
+  /// The prefix of the keys of all contenders with this semaphore's number of permits.
+  private String peerPrefix() {
+    return gate == null ? "" : queue.rootPrefix + queue.permits + PERMITS_SEPARATOR;
+  }
+
   private long awaitLease(SessionLoop.ClientSession session, long deadline)
       throws KvStoreFailed, InterruptedException {
     while (!loop.awaitDone(
@@ -418,6 +392,7 @@ final class StoreLock extends Lock {
         Bytes.utf8(holder),
         target.awaited(),
         target.permits,
+        Bytes.utf8(peerPrefix()),
         lease,
         loop.store().guarantees().readsInWrites());
   }

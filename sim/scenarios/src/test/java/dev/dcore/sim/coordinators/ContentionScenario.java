@@ -21,10 +21,16 @@ public final class ContentionScenario {
   ///   more than 500 programs the server runs out of watches, so some contenders poll and a run
   ///   takes minutes
   /// @param faultNanos how long faults are injected; 0 for a run without faults
-  public record Settings(long seed, int programs, long faultNanos) {
+  /// @param crowded whether each program has more threads, and all contend for a semaphore
+  public record Settings(long seed, int programs, long faultNanos, boolean crowded) {
     /// Returns the default settings, which inject faults.
     public static Settings of(long seed) {
-      return new Settings(seed, 4, Duration.ofSeconds(40).toNanos());
+      return new Settings(seed, 4, Duration.ofSeconds(40).toNanos(), false);
+    }
+
+    /// Returns settings in which a semaphore is always full, and faults are injected.
+    public static Settings ofCrowd(long seed) {
+      return new Settings(seed, 3, Duration.ofSeconds(30).toNanos(), true);
     }
   }
 

@@ -42,6 +42,12 @@ class ContentionTest {
     underFaultsEachGetsItsTurnAndNoMoreAtOnceThanMay(run);
   }
 
+  @Seeds(16)
+  void underFaultsAFullSemaphoreKeepsItsBoundAndStarvesNobody(Run run) {
+    var result = new ContentionScenario(Settings.ofCrowd(run.seed()), run.log()).run();
+    assertEquals(List.of(), result.violations());
+  }
+
   @Test
   void aStepOfASessionThatThrowsIsReported() {
     Duty broken =
@@ -70,14 +76,14 @@ class ContentionTest {
   @Tag("soak")
   @Tag("soak-only")
   void moreContendersThanTheServerHasWatchesAllGetTheirTurn() {
-    var scenario = new ContentionScenario(new Settings(1, 530, 0), RunChoices.plain());
+    var scenario = new ContentionScenario(new Settings(1, 530, 0, false), RunChoices.plain());
     assertEquals(List.of(), scenario.run().violations());
   }
 
   @ParameterizedTest
   @ValueSource(ints = {5, 500})
   void aHandoverCostsTheSameHoweverManyWait(int programs) {
-    var scenario = new ContentionScenario(new Settings(1, programs, 0), RunChoices.plain());
+    var scenario = new ContentionScenario(new Settings(1, programs, 0, false), RunChoices.plain());
     RunResult result = scenario.run();
     assertEquals(List.of(), result.violations());
     long requests = (long) result.figures().get(ContentionScenario.REQUESTS);

@@ -23,8 +23,9 @@ import java.util.TreeSet;
 /// - The number of conflicting grants held at once never exceeds the number of permits.
 /// - Fencing tokens are unique, and a grant's token is higher than those of all earlier conflicting
 ///   grants. The order is not checked for a semaphore, whose callers may return in any order.
-/// - A contender never gets the lock if its waiter key was deleted while another program's key was
-///   still ahead in the queue.
+/// - A contender never gets the lock if its waiter key was deleted while other programs' keys still
+///   blocked it.
+/// - A contender never gets a permit while other programs' keys block it, so it overtakes nobody.
 /// - A waiter key exists until its contender releases the lock or loses its session. A disconnected
 ///   holder therefore notices the loss before the next contender gets the lock.
 /// - A waiter key is deleted when its contender releases the lock, and soon after the session ends.
@@ -103,15 +104,16 @@ final class LockChecker {
     return waiterKeys.values().stream().filter(this::isBlocked).toList();
   }
 
-  /// Returns whether a conflicting key of another program is ahead of this waiter key. Keys of the
-  /// same program are ignored, because their holder may already have passed the lock on locally.
-  /// Always false for a semaphore.
+  /// Returns whether conflicting keys of other programs are ahead of this waiter key, one for each
+  /// permit. Keys of the same program are ignored, because their holder may already have passed the
+  /// lock on locally.
   private boolean isBlocked(KvItem candidate) {
-    return permits == 1
-        && waiterKeys.values().stream()
+    return waiterKeys.values().stream()
             .filter(other -> other.createRevision() < candidate.createRevision())
             .filter(other -> !Arrays.equals(other.value(), candidate.value()))
-            .anyMatch(other -> !isReader(candidate) || !isReader(other));
+            .filter(other -> !isReader(candidate) || !isReader(other))
+            .count()
+        >= permits;
   }
 
   private static boolean isReader(KvItem waiterKey) {
@@ -131,6 +133,9 @@ final class LockChecker {
     Holder holder = new Holder(client, grant, isReader);
     if (holder.holds() && deletedWhileBlocked.contains(holder.token())) {
       throw new AssertionError(holder + " is granted, but its key was deleted while it waited");
+    }
+    if (permits > 1 && blocked().stream().anyMatch(key -> key.createRevision() == holder.token())) {
+      throw new AssertionError(holder + " is granted, but others came first");
     }
     for (Holder earlier : granted.tailMap(holder.token()).values()) {
       if (earlier.token() == holder.token()) {

@@ -24,6 +24,7 @@ import java.util.Set;
 final class LockUsers {
   private static final String NAME = "contested";
   private static final int THREADS = 2;
+  private static final int CROWD_THREADS = 6;
   private static final int PERMITS = 2;
   private static final long THINK_MEAN_NANOS = Duration.ofMillis(200).toNanos();
   private static final long EVICT_MEAN_NANOS = Duration.ofSeconds(2).toNanos();
@@ -42,6 +43,7 @@ final class LockUsers {
   private record Contender(Client client, Thread thread) {}
 
   private final int programs;
+  private final int threads;
 
   /// The test harness: the key-value server, its clients and their fault injection.
   private final Site site;
@@ -60,7 +62,9 @@ final class LockUsers {
     Choice random = World.current().simulation().choices("contention").choice("rules");
     this.programs = settings.programs();
     this.site = new Site(settings.faultNanos(), Duration.ofSeconds(random.between(2, 10)));
-    this.lockKind = LockKind.values()[random.below(LockKind.values().length)];
+    this.threads = settings.crowded() ? CROWD_THREADS : THREADS;
+    LockKind drawn = LockKind.values()[random.below(LockKind.values().length)];
+    this.lockKind = settings.crowded() ? LockKind.SEMAPHORE : drawn;
     this.workNanos = site.leaseNanos / (settings.faultNanos() > 0 ? random.between(2, 20) : 1_000);
     this.checker = new LockChecker(site, lockKind == LockKind.SEMAPHORE ? PERMITS : 1);
   }
@@ -110,7 +114,7 @@ final class LockUsers {
     if (site.hasFaults()) {
       checker.followSessions(client, store);
     }
-    for (int i = 0; i < THREADS; i++) {
+    for (int i = 0; i < threads; i++) {
       Choice random = client.choices.choice("contender " + i);
       contenders.add(new Contender(client, client.spawn(() -> contend(client, store, random))));
     }

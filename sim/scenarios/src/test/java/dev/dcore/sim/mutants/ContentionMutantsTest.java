@@ -51,7 +51,7 @@ class ContentionMutantsTest {
           new Mutant(
               "first-waiter-takes-any-deletion-for-the-release",
               CLAIM,
-              "return predecessor == null || Arrays.equals(key, predecessor.key());",
+              "return predecessor != null && Arrays.equals(key, predecessor.key());",
               "return true;",
               49),
           new Mutant(

@@ -20,6 +20,7 @@ import dev.dcore.kernel.store.WatchNotice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -34,14 +35,18 @@ import org.jspecify.annotations.Nullable;
 /// effect. The code that drives this state machine may learn of the release before the watch does.
 /// It can then end the wait early, by answering the watch request with an empty [KvAnswer.Found].
 ///
+/// A contender for a permit has no single predecessor. It watches the whole queue and counts the
+/// older keys down ([Rank]), so a release causes a request only by the waiter that it admits.
+///
 /// Invariant: a contender becomes a holder only when fewer than `permits` competing keys are older
-/// than its own.
+/// than its own, apart from those that their holders have released.
 ///
 /// Unless the transaction that creates its key finds the lock free, a contender must also check
 /// that this key still exists. If the key were gone, the next contender could take the lock at the
 /// same time. Normally the check is a read. The first waiter in a queue avoids that read: it
 /// watches the whole queue instead of just its predecessor, so it would have seen the deletion of
-/// its own key. This shortcut is used only after a short wait ([#WATCH_TRUST_NANOS]).
+/// its own key. So does a contender for a permit. This shortcut is used only after a short wait
+/// ([#WATCH_TRUST_NANOS]).
 ///
 /// Enqueueing is idempotent, so it is retried when its outcome is unknown. But a delayed request
 /// could create the key after the contender has given up, and block the queue until the session
@@ -79,6 +84,12 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// contenders at a time, so this number is enough when two programs compete.
   private static final int SHORT_QUEUE = 10;
 
+  /// The same for a semaphore, as a number of waiters beyond the holders.
+  private static final int SHORT_PERMIT_QUEUE = 128;
+
+  /// Number of keys in each later read of a semaphore's queue: as many as the stores return.
+  private static final int PAGE_KEYS = 1_000;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   /// Describes a contender and the queue that it joins.
@@ -90,6 +101,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// @param ahead the range of competing keys. The contender waits for those that are older than
   ///   its own
   /// @param permits how many contenders may be holders at the same time
+  /// @param peerPrefix for a semaphore, the prefix of the keys whose contenders use the same number
+  ///   of permits; otherwise empty
   /// @param lease the session's lease
   /// @param looks whether the store can read the queue in the same transaction that creates the key
   public record Place(
@@ -98,8 +111,14 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       byte[] value,
       KeyRange ahead,
       int permits,
+      byte[] peerPrefix,
       long lease,
-      boolean looks) {}
+      boolean looks) {
+    /// Whether the contender counts the keys ahead of it, instead of waiting for a predecessor.
+    public boolean isRanked() {
+      return permits > 1 || peerPrefix.length > 0;
+    }
+  }
 
   private enum State {
     /// Creating its key.
@@ -119,6 +138,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private final Place place;
   private final long pollNanos;
   private final Guarantees.Watches watches;
+
+  /// Null if the contender waits for a predecessor instead.
+  private final @Nullable Rank rank;
+
   private State state = State.ENQUEUING;
 
   /// The id of the latest request. Responses to earlier ones are ignored.
@@ -182,6 +205,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   public Claim(Place place, int otherClaims, Guarantees.Watches watches) {
     this.place = place;
     this.watches = watches;
+    this.rank = place.isRanked() ? new Rank(place.permits(), place.peerPrefix()) : null;
     this.pollNanos = POLL_NANOS + otherClaims * (POLL_NANOS / CLAIMS_PER_POLL_INTERVAL);
   }
 
@@ -191,6 +215,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   public void learnFrom(Claim earlier) {
     guardRevision = earlier.guardRevision;
     tokenBase = earlier.tokenBase;
+  }
+
+  public Place place() {
+    return place;
   }
 
   /// Returns what the store must have for this holder's writes to take effect.
@@ -207,6 +235,17 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// Returns the key of this contender's predecessor, or null if it has none, as with a semaphore.
   public byte @Nullable [] predecessorKey() {
     return predecessor == null ? null : predecessor.key();
+  }
+
+  /// Returns the keys that a contender for a permit still waits for, as far as it has read them.
+  public Collection<byte[]> peersAhead() {
+    return rank == null ? List.of() : rank.peers();
+  }
+
+  /// Returns a key that a contender for a permit waits for, or null. If the semaphore is held with
+  /// another number of permits, the key shows that. Otherwise it is the key that sorts first.
+  public byte @Nullable [] blockerKey() {
+    return rank == null ? null : rank.blocker();
   }
 
   @Override
@@ -241,6 +280,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
           onNotices(nowNanos, notices, effects);
         }
       }
+      case HolderInput.Released(byte[] key) -> onReleased(nowNanos, key, effects);
       case HolderInput.Woken _ -> {
         if (nowNanos >= dueNanos) {
           retry(nowNanos, effects);
@@ -272,6 +312,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     return failed.request() == request
         && failed.code() == ErrorCode.UNSUPPORTED
         && state == State.READING
+        && rank == null
         && !scans;
   }
 
@@ -289,15 +330,42 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     }
     watchVouches &= deleted.stream().noneMatch(key -> Arrays.equals(key, place.key()));
     watchVouches &= nowNanos - enqueuedNanos < WATCH_TRUST_NANOS;
-    if (deleted.stream().anyMatch(this::waitsFor)) {
+    if (rank != null) {
+      deleted.forEach(rank::remove);
+      onRankChanged(nowNanos, rank, effects);
+    } else if (deleted.stream().anyMatch(this::isPredecessor)) {
       onUnblocked(nowNanos, effects);
     }
   }
 
-  /// Whether the deletion of this key may unblock this contender. For a semaphore, which has no
-  /// single predecessor, any deletion may.
-  private boolean waitsFor(byte[] key) {
-    return predecessor == null || Arrays.equals(key, predecessor.key());
+  private boolean isPredecessor(byte[] key) {
+    return predecessor != null && Arrays.equals(key, predecessor.key());
+  }
+
+  private void onReleased(long nowNanos, byte[] key, Effects<HolderEffect> effects) {
+    if (rank != null && state == State.WAITING) {
+      rank.remove(key);
+      onRankChanged(nowNanos, rank, effects);
+    } else if (rank != null && (state == State.ENQUEUING || state == State.READING)) {
+      rank.exclude(key);
+    }
+  }
+
+  /// A local release can admit the contender before its watch reports that its own key was deleted.
+  /// Fewer than `permits` keys of other programs were ahead by then, so the deletion has the same
+  /// effect as that of a holder's key.
+  private void onRankChanged(long nowNanos, Rank ahead, Effects<HolderEffect> effects) {
+    if (ahead.blocks()) {
+      return;
+    }
+    if (!ahead.isComplete()) {
+      readQueue(nowNanos, effects);
+    } else if (watchVouches && nowNanos - enqueuedNanos < WATCH_TRUST_NANOS) {
+      endWatch(effects);
+      hold(nowNanos, effects);
+    } else {
+      confirm(nowNanos, effects);
+    }
   }
 
   private void onUnblocked(long nowNanos, Effects<HolderEffect> effects) {
@@ -313,10 +381,13 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   private void enqueue(long nowNanos, Effects<HolderEffect> effects) {
     enqueuedNanos = nowNanos;
+    if (rank != null) {
+      rank.clear();
+    }
     List<KvOp> steps = new ArrayList<>();
     steps.add(new KvOp.Put(place.key(), place.value(), place.lease()));
     if (place.looks()) {
-      int limit = place.permits() == 1 ? SHORT_QUEUE : place.permits() + 1;
+      int limit = rank == null ? SHORT_QUEUE : place.permits() + SHORT_PERMIT_QUEUE;
       steps.add(new KvOp.Scan(place.ahead(), limit, false));
     }
     KvCompare keyAbsent = KvCompare.absent(place.key());
@@ -335,15 +406,22 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   private void readQueue(long nowNanos, Effects<HolderEffect> effects) {
     endWatch(effects);
+    if (rank != null) {
+      rank.clear();
+      read(nowNanos, new KvQuery.Scan(place.ahead(), PAGE_KEYS, false, 0), effects);
+    } else if (scans) {
+      read(
+          nowNanos,
+          new KvQuery.Scan(place.ahead(), KvQuery.Predecessor.KEYS_MAX, false, 0),
+          effects);
+    } else {
+      read(nowNanos, new KvQuery.Predecessor(place.ahead(), createRevision), effects);
+    }
+  }
+
+  private void read(long nowNanos, KvQuery query, Effects<HolderEffect> effects) {
     state = State.READING;
-    request++;
-    int limit = place.permits() == 1 ? KvQuery.Predecessor.KEYS_MAX : place.permits() + 1;
-    effects.add(
-        new HolderEffect.Ask(
-            request,
-            place.permits() == 1 && !scans
-                ? new KvQuery.Predecessor(place.ahead(), createRevision)
-                : new KvQuery.Scan(place.ahead(), limit, false, 0)));
+    effects.add(new HolderEffect.Ask(++request, query));
     awaitAnswer(nowNanos, effects);
   }
 
@@ -454,32 +532,25 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private void onQueueRead(long nowNanos, KvAnswer.Found found, Effects<HolderEffect> effects) {
     List<KvItem> ahead =
         found.items().stream().filter(item -> item.createRevision() < createRevision).toList();
-    if (place.permits() == 1 && state == State.READING && scans && found.more()) {
+    if (rank != null) {
+      rank.addPage(
+          ahead, state == State.ENQUEUING ? createRevision : found.revision(), !found.more());
+      onPageRead(nowNanos, rank, found, effects);
+      return;
+    }
+    if (state == State.READING && scans && found.more()) {
       // The predecessor may be among the missing keys.
       int keys = found.items().size();
       onAnswer(
           nowNanos, new KvAnswer.Failed(found.revision(), KvFailure.TOO_MANY_WAIT, keys), effects);
       return;
     }
-    if (ahead.size() < place.permits() && !found.more()) {
-      // Only the transaction that created the key proves that it has not been deleted.
-      boolean mayBeDeleted = state == State.READING;
-      if (mayBeDeleted) {
-        confirm(nowNanos, effects);
-      } else {
-        hold(nowNanos, effects);
-      }
+    if (ahead.isEmpty() && !found.more()) {
+      onAdmitted(nowNanos, effects);
       return;
     }
-    if (!waited) {
-      waited = true;
-      effects.add(new HolderEffect.Waits());
-    }
-    if (place.permits() > 1) {
-      if (state == State.READING) {
-        await(nowNanos, new KvWatch(place.ahead(), found.revision() + 1), effects);
-      }
-    } else if (state == State.READING || !found.more()) {
+    reportWait(effects);
+    if (state == State.READING || !found.more()) {
       boolean firstWaiter = state == State.ENQUEUING && ahead.size() == 1;
       hasSolePredecessor |= firstWaiter;
       watchVouches = firstWaiter && canWatchOwnKey();
@@ -487,6 +558,39 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       KeyRange range = watchVouches ? place.ahead() : KvOp.only(predecessor.key());
       long seenRevision = state == State.ENQUEUING ? createRevision : found.revision();
       await(nowNanos, new KvWatch(range, seenRevision + 1), effects);
+    }
+  }
+
+  /// Reads a semaphore's queue only until the contender knows that it must wait, which bounds its
+  /// memory however long the queue is.
+  private void onPageRead(
+      long nowNanos, Rank ahead, KvAnswer.Found page, Effects<HolderEffect> effects) {
+    if (ahead.blocks()) {
+      reportWait(effects);
+      watchVouches = state == State.ENQUEUING && canWatchOwnKey();
+      await(nowNanos, new KvWatch(place.ahead(), ahead.revision() + 1), effects);
+    } else if (page.more()) {
+      KeyRange rest = place.ahead().after(page.items().getLast().key());
+      read(nowNanos, new KvQuery.Scan(rest, PAGE_KEYS, false, 0), effects);
+    } else {
+      onAdmitted(nowNanos, effects);
+    }
+  }
+
+  private void onAdmitted(long nowNanos, Effects<HolderEffect> effects) {
+    // Only the transaction that created the key proves that it has not been deleted.
+    boolean mayBeDeleted = state == State.READING;
+    if (mayBeDeleted) {
+      confirm(nowNanos, effects);
+    } else {
+      hold(nowNanos, effects);
+    }
+  }
+
+  private void reportWait(Effects<HolderEffect> effects) {
+    if (!waited) {
+      waited = true;
+      effects.add(new HolderEffect.Waits());
     }
   }
 

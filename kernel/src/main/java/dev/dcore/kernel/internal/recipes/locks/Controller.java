@@ -146,6 +146,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     switch (input) {
       case HolderInput.Begin _ -> startScan(nowNanos, effects);
       case HolderInput.Joined(long sessionLease) -> lease = sessionLease;
+      case HolderInput.Released _ -> {}
       case HolderInput.Lost _ -> lease = 0;
       case HolderInput.Answered(int requestId, KvAnswer answer) -> {
         if (requestId == scanRequest) {

@@ -32,6 +32,10 @@ public sealed interface HolderInput {
     }
   }
 
+  /// Tells a [Claim] that another contender of this program has released its permit. The store may
+  /// not have deleted the key yet.
+  record Released(byte[] key) implements HolderInput {}
+
   /// The timer has fired. Spurious wake-ups are harmless.
   record Woken() implements HolderInput {}
 

@@ -90,7 +90,7 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
         end("", effects);
       }
       case HolderInput.Lost(String reason) -> end(reason, effects);
-      case HolderInput.Noticed _, HolderInput.Joined _ -> {}
+      case HolderInput.Noticed _, HolderInput.Joined _, HolderInput.Released _ -> {}
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.recipes.locks;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -16,9 +17,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Tests which store reads the first waiter for a lock needs before it acquires the lock.
+/// Tests which store reads the first waiter for a lock, or a waiter for a permit, needs.
 final class ClaimTest {
   private static final byte[] HOLDER = Bytes.utf8("q/w/holder");
   private static final byte[] OWN = Bytes.utf8("q/w/own");
@@ -130,7 +132,7 @@ final class ClaimTest {
     KeyRange queue = KeyRange.ofPrefix(Bytes.utf8("q/w/"));
     claim =
         new Claim(
-            new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 1, lease, false),
+            new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 1, new byte[0], lease, false),
             0,
             Guarantees.Watches.LATEST_CHANGE);
     claim.step(0, new HolderInput.Begin(), effects::add);
@@ -154,6 +156,96 @@ final class ClaimTest {
     assertFalse(((KvAnswer.Decided) keys.execute(0, late)).succeeded());
   }
 
+  @Test
+  void aWaiterForAPermitSendsNothingUntilItsRankAdmitsIt() {
+    enqueueBehind(5);
+
+    write(new KvOp.Put(LATER, LATER));
+    write(KvOp.Delete.of(LATER));
+    IntStream.of(4, 0, 2).forEach(peer -> write(KvOp.Delete.of(peer(peer))));
+    assertEquals(List.of(), done);
+
+    write(KvOp.Delete.of(peer(3)));
+    assertEquals(List.of("held"), done);
+  }
+
+  @Test
+  void aLocalReleaseAndTheDeletionOfItsKeyCountOnce() {
+    enqueueBehind(3);
+
+    step(new HolderInput.Released(peer(0)));
+    write(KvOp.Delete.of(peer(0)));
+    assertEquals(List.of(), done);
+
+    step(new HolderInput.Released(peer(1)));
+    assertEquals(List.of("held"), done);
+  }
+
+  @Test
+  void aWaiterForAPermitWhoseKeyWasDeletedFails() {
+    enqueueBehind(2);
+    write(KvOp.Delete.of(OWN));
+
+    step(new HolderInput.Released(peer(0)));
+
+    assertEquals(List.of("read", "ended"), done);
+  }
+
+  @Test
+  void aLongWaitForAPermitEndsWithARead() {
+    enqueueBehind(2);
+    nowNanos = 1_000_000_000L;
+
+    step(new HolderInput.Released(peer(0)));
+
+    assertEquals(List.of("read", "held"), done);
+  }
+
+  @Test
+  void aWaiterForAPermitCountsTheKeysBeyondTheFirstPage() {
+    enqueueBehind(1_500);
+    for (int i = 0; i < 1_200; i++) {
+      var _ = keys.execute(0, new KvOp.Put(Bytes.utf8("q/w/a" + i), LATER));
+    }
+
+    write(new KvOp.Delete(new KeyRange(peer(0), peer(1_498))));
+    assertEquals(List.of("read", "read"), done);
+
+    write(KvOp.Delete.of(peer(1_499)));
+    assertEquals(List.of("read", "read", "read", "held"), done);
+  }
+
+  @Test
+  void theOldestKeyDecidesTheNumberOfPermitsAndNobodyHoldsBesideAnotherNumber() {
+    byte[] stranger = Bytes.utf8("q/stranger");
+    write(new KvOp.Put(peer(0), HOLDER));
+    write(new KvOp.Put(stranger, HOLDER));
+    enqueueBehind(0);
+    assertArrayEquals(peer(0), claim.blockerKey());
+
+    write(KvOp.Delete.of(peer(0)));
+    assertEquals(List.of(), done);
+
+    write(KvOp.Delete.of(stranger));
+    assertEquals(List.of("held"), done);
+  }
+
+  /// Enqueues a contender for one of two permits behind this many others.
+  private void enqueueBehind(int peers) {
+    for (int i = 0; i < peers; i++) {
+      write(new KvOp.Put(peer(i), HOLDER));
+    }
+    KeyRange queue = KeyRange.ofPrefix(Bytes.utf8("q/"));
+    var place =
+        new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 2, Bytes.utf8("q/w/"), lease, true);
+    claim = new Claim(place, 0, Watches.EVERY_CHANGE);
+    step(new HolderInput.Begin());
+  }
+
+  private static byte[] peer(int number) {
+    return Bytes.utf8("q/w/b" + (10_000 + number));
+  }
+
   /// Lets the enqueue request time out and returns it, leaving the retry in `effects`.
   private KvMutation timeOutEnqueue() {
     claim.step(0, new HolderInput.Begin(), effects::add);
@@ -165,7 +257,9 @@ final class ClaimTest {
 
   private Claim claim(byte[] key, Watches watches) {
     KeyRange writers = KeyRange.ofPrefix(Bytes.utf8("q/w/"));
-    var place = new Claim.Place(key, Bytes.utf8("guard"), new byte[0], writers, 1, lease, true);
+    var place =
+        new Claim.Place(
+            key, Bytes.utf8("guard"), new byte[0], writers, 1, new byte[0], lease, true);
     return new Claim(place, 0, watches);
   }
 

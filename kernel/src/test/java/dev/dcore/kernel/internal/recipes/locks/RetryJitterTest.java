@@ -27,7 +27,8 @@ final class RetryJitterTest {
   @Test
   void claimsSpreadTheirRetries() {
     Claim.Place place =
-        new Claim.Place(Bytes.utf8("q/1"), Bytes.utf8("guard"), new byte[0], QUEUE, 1, 7, true);
+        new Claim.Place(
+            Bytes.utf8("q/1"), Bytes.utf8("guard"), new byte[0], QUEUE, 1, new byte[0], 7, true);
     assertSpread(() -> new Claim(place, 0, Guarantees.Watches.LATEST_CHANGE));
   }
 

@@ -1,0 +1,187 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.Lock;
+import dev.dcore.io.coordinators.NotGranted;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.node.LocalCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Checks a semaphore's rate in simulated time, its order, and its use beside a program of 0.7.
+@ExtendWith(InSimulator.class)
+class SemaphoreTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final int CALLERS = 32;
+  private static final int ROUNDS = 12;
+
+  private final AtomicInteger holders = new AtomicInteger();
+  private final AtomicInteger holdersMax = new AtomicInteger();
+
+  @ParameterizedTest
+  @CsvSource({"100, 1", "100, 3", "16, 1", "2, 1", "16, 3", "4, 3"})
+  void itIsNearlyAsFastAsALockForEachCaller(int permits, int programs) throws Exception {
+    LocalCluster cluster = LocalCluster.start(3).awaitHealthy();
+    IntFunction<Lock> own = i -> cluster.node(1 + i % programs).locks().lock("own" + i);
+    IntFunction<Lock> shared = i -> cluster.node(1 + i % programs).locks().semaphore("s", permits);
+    long _ = nanosOfRounds(own, 1); // Opens the sessions.
+
+    double ratio = (double) nanosOfRounds(own, ROUNDS) / nanosOfRounds(shared, ROUNDS);
+
+    System.out.println("RATIO " + permits + " " + programs + " " + ratio);
+    assertTrue(ratio >= 0.7, "the ratio is " + ratio);
+  }
+
+  @Test
+  void waitersOfAllProgramsAreServedInArrivalOrder() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Grant _ = cluster.node(1).locks().semaphore("s", 2).acquire(PATIENCE);
+    Grant held = cluster.node(1).locks().semaphore("s", 2).acquire(PATIENCE);
+    List<Future<Grant>> waiters = new ArrayList<>();
+    for (int i = 0; i < 9; i++) {
+      Lock semaphore = cluster.node(1 + i % 3).locks().semaphore("s", 2);
+      waiters.add(start(() -> semaphore.acquire(PATIENCE)));
+      Thread.sleep(200);
+    }
+
+    for (int served = 0; served < waiters.size(); served++) {
+      assertEquals(served, waiters.stream().filter(Future::isDone).count());
+      held.close();
+      Grant next = waiters.get(served).get();
+      assertTrue(next.fencingToken() > held.fencingToken());
+      held = next;
+      Thread.sleep(200);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 30})
+  void anotherNumberOfPermitsIsRefusedAndFailsNobodyElse(int wrong) throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Lock right = cluster.node(1).locks().semaphore("s", 3);
+    Lock other = cluster.node(2).locks().semaphore("s", wrong);
+    Grant _ = right.acquire(PATIENCE);
+    Future<Long> busy = start(() -> nanosOfRounds(_ -> right, 3));
+
+    do {
+      assertEquals(
+          "others hold s with 3 permits, not " + wrong + ": use the same number everywhere",
+          assertThrows(IllegalArgumentException.class, () -> other.acquire(PATIENCE)).getMessage());
+    } while (!busy.isDone());
+
+    long _ = busy.get();
+    assertEquals(1, right.contenders().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30})
+  void aProgramOfTheLastReleaseGetsItsTurnAtABusySemaphore(int waitSeconds) throws Exception {
+    LocalCluster cluster = LocalCluster.start(1);
+    Lock semaphore = cluster.node(1).locks().semaphore("s", 2);
+    AtomicBoolean stop = new AtomicBoolean();
+    List<Future<?>> callers = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      callers.add(start(() -> holdUntil(stop, semaphore, Duration.ofSeconds(waitSeconds))));
+    }
+    Thread.sleep(50);
+
+    for (int turn = 0; turn < 3; turn++) {
+      holdAsTheLastRelease(cluster.node(1).locks().store(), turn);
+    }
+
+    stop.set(true);
+    for (Future<?> caller : callers) {
+      caller.get();
+    }
+    assertEquals(2, holdersMax.get());
+  }
+
+  /// Uses the keys and the rule of 0.7: acquire the gate, enqueue, and take one of the two permits
+  /// once it is free and at most three keys are in the queue.
+  private void holdAsTheLastRelease(KvStore store, int turn) throws Exception {
+    byte[] gate = Bytes.utf8("dcore/gate/s/7-" + turn);
+    byte[] permit = Bytes.utf8("dcore/permits/s/2of7-" + turn);
+    enqueue(store, gate, "dcore/gate/s/", 1, Integer.MAX_VALUE);
+    enqueue(store, permit, "dcore/permits/s/", 2, 3);
+    var _ = store.execute(KvOp.Delete.of(gate)).get();
+    hold();
+    var _ = store.execute(KvOp.Delete.of(permit)).get();
+  }
+
+  private static void enqueue(KvStore store, byte[] key, String prefix, int permits, int keysMax)
+      throws Exception {
+    long revision = store.execute(new KvOp.Put(key, new byte[0])).get().revision();
+    Simulated.await(
+        "the program of 0.7 starves in " + prefix,
+        Duration.ofSeconds(3),
+        () -> {
+          List<KvItem> keys = StoreCalls.list(store, Bytes.utf8(prefix));
+          return keys.size() <= keysMax
+              && keys.stream().filter(each -> each.createRevision() < revision).count() < permits;
+        });
+  }
+
+  private boolean holdUntil(AtomicBoolean stop, Lock semaphore, Duration wait) throws Exception {
+    while (!stop.get()) {
+      try (Grant _ = semaphore.acquire(wait)) {
+        hold();
+      } catch (NotGranted e) {
+        assertTrue(wait.isZero(), e::toString);
+      }
+    }
+    return true;
+  }
+
+  private void hold() throws InterruptedException {
+    holdersMax.accumulateAndGet(holders.incrementAndGet(), Math::max);
+    Thread.sleep(10);
+    holders.decrementAndGet();
+  }
+
+  /// Returns how long all callers take to acquire and release their locks this many times.
+  private static long nanosOfRounds(IntFunction<Lock> locks, int rounds) throws Exception {
+    long began = Simulated.nanos();
+    List<Future<Boolean>> callers = new ArrayList<>();
+    for (int i = 0; i < CALLERS; i++) {
+      Lock lock = locks.apply(i);
+      callers.add(
+          start(
+              () -> {
+                for (int round = 0; round < rounds; round++) {
+                  lock.acquire(PATIENCE).close();
+                }
+                return true;
+              }));
+    }
+    for (Future<Boolean> caller : callers) {
+      assertTrue(caller.get());
+    }
+    return Simulated.nanos() - began;
+  }
+
+  private static <T> Future<T> start(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    Thread _ = Thread.startVirtualThread(task);
+    return task;
+  }
+}
