@@ -5,6 +5,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number of watches that one program opens while it waits for locks and barriers. A
@@ -37,6 +37,14 @@ final class SharedWatches {
   /// watcher that needs older notices gets a resync.
   private static final int NOTICES_MAX = 256;
 
+  /// How long a semaphore's watch stays open without a watcher. At a busy semaphore the next waiter
+  /// comes within this time, and a new watch would cost more than its whole wait.
+  private static final Duration QUEUE_LINGER = Duration.ofMillis(100);
+
+  /// How long a semaphore's watch accepts new watchers. Without this limit, a steady stream of
+  /// waiters would keep using a watch that has failed silently.
+  private static final long QUEUE_AGE_NANOS_MAX = 10_000_000_000L;
+
   private final KvStore store;
   private final Map<String, SharedWatch> byPrefix = new HashMap<>();
 
@@ -51,14 +59,18 @@ final class SharedWatches {
   synchronized CompletableFuture<KvStore.Notices> watch(KvWatch watch) {
     return dedicatedCount < DEDICATED_MAX
         ? openDedicated(watch)
-        : share(Names.kind(watch.range().from()), watch, store::watch);
+        : share(Names.kind(watch.range().from()), watch, false);
   }
 
   /// Like [#watch], for all keys with the prefix of a semaphore.
   synchronized CompletableFuture<KvStore.Notices> watchQueue(KvWatch watch) {
     String prefix = Names.text(watch.range().from());
+    SharedWatch existing = byPrefix.get(prefix);
+    if (existing != null && System.nanoTime() - existing.createdNanos > QUEUE_AGE_NANOS_MAX) {
+      byPrefix.remove(prefix);
+    }
     return dedicatedCount < DEDICATED_MAX || byPrefix.containsKey(prefix)
-        ? share(prefix, watch, this::openDedicated)
+        ? share(prefix, watch, true)
         : watch(watch);
   }
 
@@ -76,17 +88,16 @@ final class SharedWatches {
   }
 
   /// Joins the shared watch on a prefix, and opens it if necessary.
-  private CompletableFuture<KvStore.Notices> share(
-      String prefix, KvWatch watch, Function<KvWatch, CompletableFuture<KvStore.Notices>> open) {
+  private CompletableFuture<KvStore.Notices> share(String prefix, KvWatch watch, boolean isQueue) {
     SharedWatch existing = byPrefix.get(prefix);
-    SharedWatch shared = existing == null ? new SharedWatch(prefix, watch.from()) : existing;
+    SharedWatch shared =
+        existing == null ? new SharedWatch(prefix, watch.from(), isQueue) : existing;
     Watcher watcher = new Watcher(shared, watch);
     shared.add(watcher);
     if (existing == null) {
       byPrefix.put(prefix, shared);
-      var _ =
-          open.apply(new KvWatch(KeyRange.ofPrefix(Bytes.utf8(prefix)), watch.from()))
-              .whenComplete(shared::onOpened);
+      KvWatch all = new KvWatch(KeyRange.ofPrefix(Bytes.utf8(prefix)), watch.from());
+      var _ = (isQueue ? openDedicated(all) : store.watch(all)).whenComplete(shared::onOpened);
     }
     return shared.opened.thenApply(_ -> watcher);
   }
@@ -128,6 +139,8 @@ final class SharedWatches {
   private final class SharedWatch {
     private final String prefix;
     private final long from;
+    private final boolean lingers;
+    private final long createdNanos = System.nanoTime();
     private final CompletableFuture<KvStore.Notices> opened = new CompletableFuture<>();
     private final Set<Watcher> watchers = new LinkedHashSet<>();
     private final Deque<WatchNotice> recent = new ArrayDeque<>();
@@ -135,7 +148,11 @@ final class SharedWatches {
     /// Changes up to this revision cannot be replayed from [#recent].
     private long evictedThrough;
 
-    SharedWatch(String prefix, long from) {
+    /// Whether a thread is waiting to close this watch.
+    private boolean isLingering;
+
+    SharedWatch(String prefix, long from, boolean lingers) {
+      this.lingers = lingers;
       this.prefix = prefix;
       this.from = from;
       this.evictedThrough = from - 1;
@@ -202,10 +219,34 @@ final class SharedWatches {
     }
 
     void remove(Watcher watcher) {
-      if (watchers.remove(watcher) && watchers.isEmpty()) {
-        byPrefix.remove(prefix, this);
-        opened.join().end();
+      if (!watchers.remove(watcher) || !watchers.isEmpty() || isLingering) {
+        return;
       }
+      if (lingers) {
+        isLingering = true;
+        Thread _ = Thread.startVirtualThread(this::linger);
+      } else {
+        close();
+      }
+    }
+
+    private void linger() {
+      try {
+        Thread.sleep(QUEUE_LINGER);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt(); // Closing early is harmless.
+      }
+      synchronized (SharedWatches.this) {
+        isLingering = false;
+        if (watchers.isEmpty()) {
+          close();
+        }
+      }
+    }
+
+    private void close() {
+      byPrefix.remove(prefix, this);
+      opened.join().end();
     }
   }
 

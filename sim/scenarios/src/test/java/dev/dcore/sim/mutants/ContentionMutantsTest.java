@@ -68,6 +68,18 @@ class ContentionMutantsTest {
                   + " place.key().length + 1) : place.key(), place.value(), place.lease()));",
               1),
           new Mutant(
+              "admits-one-holder-more-than-there-are-permits",
+              PACKAGE + "Rank.java",
+              "return peers.size() >= permits || !strangers.isEmpty();",
+              "return peers.size() > permits || !strangers.isEmpty();",
+              1),
+          new Mutant(
+              "waiter-for-a-permit-overlooks-the-deletion-of-its-key",
+              CLAIM,
+              "} else if (watchVouches && nowNanos - enqueuedNanos < WATCH_TRUST_NANOS) {",
+              "} else if (true) {",
+              1),
+          new Mutant(
               "hands-over-a-lock-that-it-only-waited-for",
               "io/src/main/java/dev/dcore/io/coordinators/ProtocolRunner.java",
               "if (held.state() == Future.State.SUCCESS && !ended.isDone()) {",

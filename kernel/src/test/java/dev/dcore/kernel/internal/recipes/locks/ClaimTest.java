@@ -205,7 +205,7 @@ final class ClaimTest {
   void aWaiterForAPermitCountsTheKeysBeyondTheFirstPage() {
     enqueueBehind(1_500);
     for (int i = 0; i < 1_200; i++) {
-      var _ = keys.execute(0, new KvOp.Put(Bytes.utf8("q/w/a" + i), LATER));
+      write(new KvOp.Put(Bytes.utf8("q/w/a" + i), LATER));
     }
 
     write(new KvOp.Delete(new KeyRange(peer(0), peer(1_498))));
