@@ -22,13 +22,13 @@ class ContentionMutantsTest {
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(nowNanos + ttl - ttl / PERIODS, effects);",
-              112),
+              28),
           new Mutant(
               "no-time-is-left-for-clocks-that-differ",
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(sent + ttl, effects);",
-              13),
+              14),
           new Mutant(
               "leaves-without-forbidding-a-late-request-to-enter",
               CLAIM,
@@ -72,13 +72,13 @@ class ContentionMutantsTest {
               PACKAGE + "Rank.java",
               "return peers.size() >= permits || !strangers.isEmpty();",
               "return peers.size() > permits || !strangers.isEmpty();",
-              1),
+              6),
           new Mutant(
               "waiter-for-a-permit-overlooks-the-deletion-of-its-key",
               CLAIM,
               "} else if (watchVouches && nowNanos - enqueuedNanos < WATCH_TRUST_NANOS) {",
               "} else if (true) {",
-              1),
+              6),
           new Mutant(
               "hands-over-a-lock-that-it-only-waited-for",
               "io/src/main/java/dev/dcore/io/coordinators/ProtocolRunner.java",
