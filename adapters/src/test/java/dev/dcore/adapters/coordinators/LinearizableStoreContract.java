@@ -348,6 +348,27 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  void aCrowdAtASemaphoreIsServedWithinItsLimit() throws Exception {
+    AtomicInteger holders = new AtomicInteger();
+    List<Future<Integer>> callers = new ArrayList<>();
+    for (int i = 0; i < 24; i++) {
+      LinearizableStore program = i % 2 == 0 ? one : two;
+      callers.add(
+          programs.submit(
+              () -> {
+                try (Grant _ = program.semaphore("crowd", 3).acquire(PATIENCE)) {
+                  holders.incrementAndGet();
+                  var _ = program.semaphore("crowd", 3).contenders();
+                  return holders.getAndDecrement();
+                }
+              }));
+    }
+    for (Future<Integer> each : callers) {
+      assertTrue(each.get() <= 3);
+    }
+  }
+
+  @Test
   void allKnowTheLeader() throws Exception {
     try (Grant grant = one.election("e").lead(PATIENCE)) {
       assertEquals(

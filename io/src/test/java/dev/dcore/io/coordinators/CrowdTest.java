@@ -191,6 +191,26 @@ class CrowdTest {
     assertEquals(CROWD, all(patient).size());
   }
 
+  @Test
+  void aPermitCostsTwoWritesAndItsWaitersShareAWatch() throws Exception {
+    Lock semaphore = crowded.semaphore("s", 2);
+    var _ = token(semaphore);
+    List<Grant> held = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      held.add(other.semaphore("s", 2).acquire(PATIENCE));
+    }
+    int before = counted.commands.get();
+    List<Future<Long>> tokens = crowd(() -> token(semaphore));
+    awaitContenders(semaphore, 2 + LocalQueues.SHARING_ADMITTED_MAX);
+    counted.awaitWatches(1);
+    assertTrue(counted.watches.get() < SharedWatches.DEDICATED_MAX, counted.watches + " watches");
+
+    held.forEach(Grant::close);
+
+    assertEquals(CROWD, all(tokens).stream().distinct().count());
+    assertEquals(before + 2 * CROWD, counted.commands.get());
+  }
+
   /// A contender that missed its notification would not check again for 30 seconds.
   @Test
   void contendersForManyLocksShareAWatch() throws Exception {
