@@ -135,7 +135,7 @@ final class SharedWatches {
   }
 
   /// A single watch in the store that covers all keys with a prefix. It is closed when its last
-  /// watcher leaves.
+  /// watcher leaves, or shortly afterwards if it lingers.
   private final class SharedWatch {
     private final String prefix;
     private final long from;

@@ -40,7 +40,7 @@ final class StoreLock extends Lock {
   /// caller that has no timeout would hang silently.
   private static final long WARN_NANOS = 30_000_000_000L;
 
-  /// The minimum wait at a semaphore's gate. Callers without a timeout would otherwise return to
+  /// The minimum wait at a semaphore's gate. Callers with a zero timeout would otherwise return to
   /// the semaphore's queue at once, and keep it busy.
   private static final long GATE_WAIT_NANOS = 1_000_000_000L;
 
@@ -315,6 +315,8 @@ final class StoreLock extends Lock {
     return new Contender(Names.text(item.value()), offset + revision);
   }
 
+  /// Joins the store's queue, and waits for the grant.
+  ///
   /// @return null if the caller has left the queue again, because it must acquire the gate first
   private @Nullable SessionGrant enterQueue(
       SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline, boolean holdsGate)

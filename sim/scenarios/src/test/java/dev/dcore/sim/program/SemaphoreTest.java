@@ -1,22 +1,32 @@
 package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.io.internal.coordinators.MemoryStore;
 import dev.dcore.kernel.internal.base.Bytes;
+import dev.dcore.kernel.store.Guarantees;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -113,6 +123,62 @@ class SemaphoreTest {
       caller.get();
     }
     assertEquals(2, holdersMax.get());
+  }
+
+  @Test
+  void aLaterWaiterDoesNotShareAWatchThatHasLongBeenSilent() throws Exception {
+    MemoryStore memory = new MemoryStore();
+    Lock holder = new LinearizableStore(memory, "holder").semaphore("s", 2);
+    Lock waiter = new LinearizableStore(new FirstWatchIsSilent(memory), "waiter").semaphore("s", 2);
+    List<Grant> held = List.of(holder.acquire(PATIENCE), holder.acquire(PATIENCE));
+    Future<Grant> early = start(() -> waiter.acquire(PATIENCE));
+    Thread.sleep(11_000);
+    Future<Grant> late = start(() -> waiter.acquire(PATIENCE));
+    Thread.sleep(1_000);
+
+    held.forEach(Grant::close);
+
+    assertTrue(Awaited.within(Duration.ofSeconds(1), late::isDone));
+    assertTrue(late.get().held());
+    assertFalse(early.isDone());
+  }
+
+  private static final class FirstWatchIsSilent implements KvStore {
+    private final KvStore store;
+    private final AtomicBoolean isFirst = new AtomicBoolean(true);
+
+    FirstWatchIsSilent(KvStore store) {
+      this.store = store;
+    }
+
+    @Override
+    public Guarantees guarantees() {
+      return store.guarantees();
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> execute(KvMutation command) {
+      return store.execute(command);
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+      return store.ask(query, level);
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> keepAlive(long lease) {
+      return store.keepAlive(lease);
+    }
+
+    @Override
+    public CompletableFuture<Notices> watch(KvWatch watch) {
+      return store.watch(
+          isFirst.getAndSet(false) ? new KvWatch(KvOp.only(Bytes.utf8("none")), 0) : watch);
+    }
+
+    @Override
+    public void close() {}
   }
 
   /// Uses the keys and the rule of 0.7: acquire the gate, enqueue, and take one of the two permits

@@ -24,6 +24,8 @@ import org.jspecify.annotations.NullMarked;
 //
 // Rejected alternatives:
 //
+// - A semaphore's callers pass an exclusive lock first. Permits would be granted one at a time.
+// - They skip that lock while a permit is free. Newcomers would starve the waiters.
 // - Threads pass one key between them. They would share a fencing token, and other programs could
 //   starve.
 // - A lock command in the state machine. It would not work on etcd and ZooKeeper.
