@@ -5,6 +5,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// the number of watches, and each long-lived watch occupies a connection to a server.
 ///
 /// The first few waiters each get a dedicated watch in the store. Further waiters share one watch
-/// on all keys of the same kind, such as all lock keys, and the changes are filtered locally.
+/// on all keys of the same kind, such as all lock keys, and the changes are filtered locally. The
+/// waiters for one semaphore all watch the same keys, so they share even a dedicated watch.
 ///
 /// Invariant: a watcher receives every change in its range from its start revision on, or a
 /// [WatchNotice.Resync], which tells it to read the range again. Thread-safe.
@@ -35,8 +37,16 @@ final class SharedWatches {
   /// watcher that needs older notices gets a resync.
   private static final int NOTICES_MAX = 256;
 
+  /// How long a semaphore's watch stays open without a watcher. At a busy semaphore the next waiter
+  /// comes within this time, and a new watch would cost more than its whole wait.
+  private static final Duration QUEUE_LINGER = Duration.ofMillis(100);
+
+  /// How long a semaphore's watch accepts new watchers. Without this limit, a steady stream of
+  /// waiters would keep using a watch that has failed silently.
+  private static final long QUEUE_AGE_NANOS_MAX = 10_000_000_000L;
+
   private final KvStore store;
-  private final Map<String, SharedWatch> byKind = new HashMap<>();
+  private final Map<String, SharedWatch> byPrefix = new HashMap<>();
 
   /// The number of dedicated watches that are open or opening.
   private int dedicatedCount;
@@ -47,26 +57,47 @@ final class SharedWatches {
 
   /// Like [KvStore#watch], but all keys in the range must be of the same kind ([Names#kind]).
   synchronized CompletableFuture<KvStore.Notices> watch(KvWatch watch) {
-    if (dedicatedCount < DEDICATED_MAX) {
-      dedicatedCount++;
-      return store
-          .watchBriefly(watch)
-          .whenComplete(
-              (_, failure) -> {
-                if (failure != null) {
-                  releaseDedicated();
-                }
-              })
-          .thenApply(DedicatedWatch::new);
+    return dedicatedCount < DEDICATED_MAX
+        ? openDedicated(watch)
+        : share(Names.kind(watch.range().from()), watch, false);
+  }
+
+  /// Like [#watch], for all keys with the prefix of a semaphore.
+  synchronized CompletableFuture<KvStore.Notices> watchQueue(KvWatch watch) {
+    String prefix = Names.text(watch.range().from());
+    SharedWatch existing = byPrefix.get(prefix);
+    if (existing != null && System.nanoTime() - existing.createdNanos > QUEUE_AGE_NANOS_MAX) {
+      byPrefix.remove(prefix);
     }
-    String kind = Names.kind(watch.range().from());
-    SharedWatch existing = byKind.get(kind);
-    SharedWatch shared = existing == null ? new SharedWatch(kind, watch.from()) : existing;
+    return dedicatedCount < DEDICATED_MAX || byPrefix.containsKey(prefix)
+        ? share(prefix, watch, true)
+        : watch(watch);
+  }
+
+  private CompletableFuture<KvStore.Notices> openDedicated(KvWatch watch) {
+    dedicatedCount++;
+    return store
+        .watchBriefly(watch)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                releaseDedicated();
+              }
+            })
+        .thenApply(DedicatedWatch::new);
+  }
+
+  /// Joins the shared watch on a prefix, and opens it if necessary.
+  private CompletableFuture<KvStore.Notices> share(String prefix, KvWatch watch, boolean isQueue) {
+    SharedWatch existing = byPrefix.get(prefix);
+    SharedWatch shared =
+        existing == null ? new SharedWatch(prefix, watch.from(), isQueue) : existing;
     Watcher watcher = new Watcher(shared, watch);
     shared.add(watcher);
     if (existing == null) {
-      byKind.put(kind, shared);
-      shared.open();
+      byPrefix.put(prefix, shared);
+      KvWatch all = new KvWatch(KeyRange.ofPrefix(Bytes.utf8(prefix)), watch.from());
+      var _ = (isQueue ? openDedicated(all) : store.watch(all)).whenComplete(shared::onOpened);
     }
     return shared.opened.thenApply(_ -> watcher);
   }
@@ -103,11 +134,13 @@ final class SharedWatches {
     }
   }
 
-  /// A single watch in the store that covers all keys of one kind. It is closed when its last
-  /// watcher leaves.
+  /// A single watch in the store that covers all keys with a prefix. It is closed when its last
+  /// watcher leaves, or shortly afterwards if it lingers.
   private final class SharedWatch {
-    private final String kind;
+    private final String prefix;
     private final long from;
+    private final boolean lingers;
+    private final long createdNanos = System.nanoTime();
     private final CompletableFuture<KvStore.Notices> opened = new CompletableFuture<>();
     private final Set<Watcher> watchers = new LinkedHashSet<>();
     private final Deque<WatchNotice> recent = new ArrayDeque<>();
@@ -115,23 +148,20 @@ final class SharedWatches {
     /// Changes up to this revision cannot be replayed from [#recent].
     private long evictedThrough;
 
-    SharedWatch(String kind, long from) {
-      this.kind = kind;
+    /// Whether a thread is waiting to close this watch.
+    private boolean isLingering;
+
+    SharedWatch(String prefix, long from, boolean lingers) {
+      this.lingers = lingers;
+      this.prefix = prefix;
       this.from = from;
       this.evictedThrough = from - 1;
-    }
-
-    void open() {
-      var _ =
-          store
-              .watch(new KvWatch(KeyRange.ofPrefix(Bytes.utf8(kind)), from))
-              .whenComplete(this::onOpened);
     }
 
     private void onOpened(KvStore.Notices notices, @Nullable Throwable failure) {
       synchronized (SharedWatches.this) {
         if (failure != null) {
-          byKind.remove(kind, this);
+          byPrefix.remove(prefix, this);
           opened.completeExceptionally(failure);
           return;
         }
@@ -160,7 +190,7 @@ final class SharedWatches {
         KvStore.Notices notices, List<WatchNotice> batch, @Nullable Throwable failure) {
       synchronized (SharedWatches.this) {
         if (failure != null) {
-          byKind.remove(kind, this);
+          byPrefix.remove(prefix, this);
           List.copyOf(watchers).forEach(watcher -> watcher.fail(failure));
           return;
         }
@@ -189,10 +219,34 @@ final class SharedWatches {
     }
 
     void remove(Watcher watcher) {
-      if (watchers.remove(watcher) && watchers.isEmpty()) {
-        byKind.remove(kind, this);
-        opened.join().end();
+      if (!watchers.remove(watcher) || !watchers.isEmpty() || isLingering) {
+        return;
       }
+      if (lingers) {
+        isLingering = true;
+        Thread _ = Thread.startVirtualThread(this::linger);
+      } else {
+        close();
+      }
+    }
+
+    private void linger() {
+      try {
+        Thread.sleep(QUEUE_LINGER);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt(); // Closing early is harmless.
+      }
+      synchronized (SharedWatches.this) {
+        isLingering = false;
+        if (watchers.isEmpty()) {
+          close();
+        }
+      }
+    }
+
+    private void close() {
+      byPrefix.remove(prefix, this);
+      opened.join().end();
     }
   }
 

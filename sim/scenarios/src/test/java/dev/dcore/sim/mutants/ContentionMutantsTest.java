@@ -22,13 +22,13 @@ class ContentionMutantsTest {
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(nowNanos + ttl - ttl / PERIODS, effects);",
-              112),
+              28),
           new Mutant(
               "no-time-is-left-for-clocks-that-differ",
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(sent + ttl, effects);",
-              13),
+              14),
           new Mutant(
               "leaves-without-forbidding-a-late-request-to-enter",
               CLAIM,
@@ -51,7 +51,7 @@ class ContentionMutantsTest {
           new Mutant(
               "first-waiter-takes-any-deletion-for-the-release",
               CLAIM,
-              "return predecessor == null || Arrays.equals(key, predecessor.key());",
+              "return predecessor != null && Arrays.equals(key, predecessor.key());",
               "return true;",
               49),
           new Mutant(
@@ -67,6 +67,18 @@ class ContentionMutantsTest {
               "steps.add(new KvOp.Put(enqueueInDoubt ? java.util.Arrays.copyOf(place.key(),"
                   + " place.key().length + 1) : place.key(), place.value(), place.lease()));",
               1),
+          new Mutant(
+              "admits-one-holder-more-than-there-are-permits",
+              PACKAGE + "Rank.java",
+              "return peers.size() >= permits || !strangers.isEmpty();",
+              "return peers.size() > permits || !strangers.isEmpty();",
+              6),
+          new Mutant(
+              "waiter-for-a-permit-overlooks-the-deletion-of-its-key",
+              CLAIM,
+              "} else if (watchVouches && nowNanos - enqueuedNanos < WATCH_TRUST_NANOS) {",
+              "} else if (true) {",
+              6),
           new Mutant(
               "hands-over-a-lock-that-it-only-waited-for",
               "io/src/main/java/dev/dcore/io/coordinators/ProtocolRunner.java",
