@@ -6,8 +6,10 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A user's command that is stopped together with all its descendants, even if this program is
 /// killed. Thread-safe.
@@ -20,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// ```text
 /// line 1: PID      the command has started with this process id
 /// line 2: stop     send TERM, and exit once all processes have ended
-///      or detach   exit immediately, and leave the processes running
+///      or detach   leave the processes running, and expect line 1 of the next command
 /// line 3: kill     the grace period is over, so send KILL
 /// ```
 ///
@@ -47,16 +49,120 @@ public final class GuardedProcess {
   /// The exit code that Windows gives a process that Ctrl-C has ended.
   private static final int STATUS_CONTROL_C_EXIT = 0xC000013A;
 
+  /// Starts commands one after another. They share a guard until one is stopped, because starting a
+  /// guard costs more than a short command. Not thread-safe.
+  public static final class Series implements AutoCloseable {
+    private final Duration orphanGrace;
+    private final OperatingSystem system;
+    private @Nullable GuardedProcess last;
+
+    /// @param orphanGrace the time between TERM and KILL if this program has died
+    public Series(Duration orphanGrace) {
+      this(orphanGrace, OperatingSystem.current());
+    }
+
+    Series(Duration orphanGrace, OperatingSystem system) {
+      this.orphanGrace = orphanGrace;
+      this.system = system;
+    }
+
+    /// Like [GuardedProcess#start(ProcessBuilder)].
+    public GuardedProcess start(ProcessBuilder command) throws IOException {
+      Guard idle = idleGuard();
+      Guard next = idle != null ? idle : Guard.start(orphanGrace, system);
+      last = next.watch(command, true);
+      return last;
+    }
+
+    private @Nullable Guard idleGuard() {
+      return last != null && last.isDetached() && last.guard.process.isAlive() ? last.guard : null;
+    }
+
+    /// Ends the guard, unless it still has a command.
+    @Override
+    public void close() {
+      Guard idle = idleGuard();
+      if (idle != null) {
+        idle.end();
+      }
+    }
+  }
+
+  private static final class Guard {
+    private final Process process;
+    private final String id;
+
+    /// How many commands this guard has had. The guard process counts them too.
+    private long commands;
+
+    private Guard(Process process, String id) {
+      this.process = process;
+      this.id = id;
+    }
+
+    static Guard start(Duration orphanGrace, OperatingSystem system) throws IOException {
+      String id = UUID.randomUUID().toString();
+      ProcessBuilder builder =
+          switch (system) {
+            case LINUX -> ShellGuard.builder(id, orphanGrace, Processes.hasProc());
+            case MACOS -> ShellGuard.builder(id, orphanGrace, false);
+            case WINDOWS -> JvmGuard.builder();
+          };
+      return new Guard(
+          builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start(), id);
+    }
+
+    /// Starts a command.
+    ///
+    /// @param shared whether the guard outlives the command if that is detached
+    GuardedProcess watch(ProcessBuilder command, boolean shared) throws IOException {
+      try {
+        commands++;
+        command
+            .environment()
+            .merge(COMMAND_IDS_VARIABLE, id + "-" + commands, (outer, own) -> outer + " " + own);
+        Process started = command.start();
+        send(Long.toString(started.pid()));
+        return new GuardedProcess(started, this, shared);
+      } catch (IOException | RuntimeException e) {
+        end();
+        throw e;
+      }
+    }
+
+    synchronized void send(String line) {
+      try {
+        OutputStream lines = process.getOutputStream();
+        lines.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+        lines.flush();
+      } catch (IOException _) {
+        // The guard has ended.
+      }
+    }
+
+    /// Ends a guard that has no command.
+    void end() {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+
+  private enum Instruction {
+    NONE,
+    STOP,
+    DETACH
+  }
+
   private final Process process;
-  private final Process guard;
+  private final Guard guard;
+  private final boolean sharesGuard;
 
-  /// Whether `stop` or `detach` has been sent to the guard process. Accessed only while holding
-  /// this object's lock.
-  private boolean instructionSent;
+  /// What the guard has been told about this command. Guarded by `this`.
+  private Instruction instruction = Instruction.NONE;
 
-  private GuardedProcess(Process process, Process guard) {
+  private GuardedProcess(Process process, Guard guard, boolean sharesGuard) {
     this.process = process;
     this.guard = guard;
+    this.sharesGuard = sharesGuard;
   }
 
   /// Returns a builder whose environment is the one that the user started this program with. The
@@ -90,26 +196,7 @@ public final class GuardedProcess {
 
   static GuardedProcess start(ProcessBuilder command, Duration orphanGrace, OperatingSystem system)
       throws IOException {
-    String id = UUID.randomUUID().toString();
-    ProcessBuilder guardBuilder =
-        switch (system) {
-          case LINUX -> ShellGuard.builder(id, orphanGrace, Processes.hasProc());
-          case MACOS -> ShellGuard.builder(id, orphanGrace, false);
-          case WINDOWS -> JvmGuard.builder();
-        };
-    Process guard =
-        guardBuilder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
-    try {
-      command
-          .environment()
-          .merge(COMMAND_IDS_VARIABLE, id, (inheritedIds, newId) -> inheritedIds + " " + newId);
-      GuardedProcess started = new GuardedProcess(command.start(), guard);
-      started.sendToGuard(Long.toString(started.process.pid()));
-      return started;
-    } catch (IOException | RuntimeException e) {
-      guard.destroyForcibly();
-      throw e;
-    }
+    return Guard.start(orphanGrace, system).watch(command, false);
   }
 
   /// Whether an exit code says that a signal or Ctrl-C has ended the command.
@@ -129,12 +216,14 @@ public final class GuardedProcess {
   ///
   /// @return the command's exit code
   public int stop(Duration grace) {
-    instructOnce("stop");
-    guard.onExit().completeOnTimeout(guard, grace.toNanos(), TimeUnit.NANOSECONDS).join();
-    if (guard.isAlive()) {
-      sendToGuard("kill");
+    if (instructOnce(Instruction.STOP)) {
+      Process stopping = guard.process;
+      stopping.onExit().completeOnTimeout(stopping, grace.toNanos(), TimeUnit.NANOSECONDS).join();
+      if (stopping.isAlive()) {
+        guard.send("kill");
+      }
+      stopping.onExit().join();
     }
-    guard.onExit().join();
     // Kill the command directly too, in case the guard itself was killed. Use the ProcessHandle,
     // because Process.destroyForcibly would also close the command's output streams.
     boolean _ = process.toHandle().destroyForcibly();
@@ -144,24 +233,23 @@ public final class GuardedProcess {
   /// Lets the command's remaining descendants keep running. If [#stop] has begun, waits for it
   /// instead.
   public void detach() {
-    instructOnce("detach");
-    guard.onExit().join();
-  }
-
-  private synchronized void instructOnce(String instruction) {
-    if (!instructionSent) {
-      instructionSent = true;
-      sendToGuard(instruction);
+    if (!instructOnce(Instruction.DETACH)) {
+      guard.process.onExit().join();
+    } else if (!sharesGuard) {
+      guard.end();
     }
   }
 
-  private synchronized void sendToGuard(String line) {
-    try {
-      OutputStream lines = guard.getOutputStream();
-      lines.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
-      lines.flush();
-    } catch (IOException _) {
-      // The guard has ended.
+  private synchronized boolean isDetached() {
+    return instruction == Instruction.DETACH;
+  }
+
+  /// Instructs the guard unless it already has an instruction, and returns whether it has this one.
+  private synchronized boolean instructOnce(Instruction wanted) {
+    if (instruction == Instruction.NONE) {
+      instruction = wanted;
+      guard.send(wanted.name().toLowerCase(Locale.ROOT));
     }
+    return instruction == wanted;
   }
 }

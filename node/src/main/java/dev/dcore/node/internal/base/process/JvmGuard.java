@@ -46,17 +46,17 @@ final class JvmGuard {
   public static void main(String[] args) throws IOException, InterruptedException {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
-    String pid = lines.readLine();
-    if (pid == null) {
-      return;
-    }
     // The set keeps insertion order, so parents are killed before their children. Otherwise a
     // script would run its next line when its child dies.
     Set<ProcessHandle> living = new LinkedHashSet<>();
-    ProcessHandle.of(Long.parseLong(pid)).ifPresent(living::add);
-    if ("detach".equals(lines.readLine())) {
-      return;
-    }
+    do {
+      String pid = lines.readLine();
+      if (pid == null) {
+        return;
+      }
+      living.clear();
+      ProcessHandle.of(Long.parseLong(pid)).ifPresent(living::add);
+    } while ("detach".equals(lines.readLine()));
     // The grace period lasts until this thread exits.
     Thread gracePeriodThread = Thread.ofPlatform().daemon().start(() -> awaitLine(lines));
     for (int kills = 0; kills < KILLS_MAX && refreshLiving(living); Thread.sleep(POLL)) {

@@ -10,20 +10,20 @@ import java.util.List;
 /// `/proc` exists, it also finds orphaned descendants, by a unique id that they inherit in their
 /// environment.
 final class ShellGuard {
-  /// The watchdog's script. `$1` is the unique id. `$2` is the time between SIGTERM and SIGKILL, in
-  /// seconds, that applies if the JVM has died. `$3` is non-empty if `/proc` exists. Standard input
-  /// supplies three lines: the command's pid, then `stop` or `detach`, and finally `kill` when the
-  /// grace period is over.
+  /// The watchdog's script. `$1` is the guard's unique id, to which each command's id adds its
+  /// number. `$2` is the time between SIGTERM and SIGKILL, in seconds, that applies if the JVM has
+  /// died. `$3` is non-empty if `/proc` exists. [GuardedProcess] describes the standard input.
   ///
   /// The script gives up on a process that survives 100 SIGKILLs, such as a process of another
   /// user. It must work in bash 3.2, the version that macOS ships.
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM
-      id=$1 proc=$3 grace_over='' signalled='' kills=0
-      read -r living
-      read -r instruction
-      [[ $instruction != detach ]] || exit
+      proc=$3 grace_over='' signalled='' kills=0 commands=1
+      while read -r living && read -r instruction && [[ $instruction == detach ]]; do
+        commands=$((commands + 1))
+      done
+      id=$1-$commands
       # A background job exits when the grace period is over: either the third line arrives, or the
       # input ends and the timeout elapses. The job is polled, because bash 5.2 loses a trap whose
       # signal arrives while it parses a command substitution.
@@ -87,7 +87,7 @@ final class ShellGuard {
 
   /// Returns a builder for the watchdog process.
   ///
-  /// @param id the unique marker in the command's environment
+  /// @param id the unique start of the markers in the commands' environments
   /// @param proc whether to read `/proc` instead of running `ps`
   static ProcessBuilder builder(String id, Duration orphanGrace, boolean proc) {
     String seconds = BigDecimal.valueOf(orphanGrace.toMillis(), 3).toPlainString();

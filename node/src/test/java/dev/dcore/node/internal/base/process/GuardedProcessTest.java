@@ -103,6 +103,38 @@ class GuardedProcessTest {
     assertEquals(List.of("started", "lives"), Awaited.value(this::said, all -> all.size() == 2));
   }
 
+  @Test
+  @Needs("linux")
+  void aSharedGuardStopsOnlyTheCurrentCommand() throws Exception {
+    Path said = Files.createFile(directory.resolve("said"));
+    String daemon = "until [ -e $0.go ]; do sleep 0.05; done; echo lives >>$0";
+    try (GuardedProcess.Series series = new GuardedProcess.Series(Duration.ZERO)) {
+      GuardedProcess first = series.start(script("timeout 60 sh -c \"$1\" $0 &", daemon));
+      first.process().waitFor();
+      first.detach();
+      GuardedProcess second = series.start(script("sh -c \"$1\" $0 & exit 3", CLEANS_UP));
+      second.process().waitFor();
+      assertTrue(Awaited.value(() -> !said().isEmpty(), begun -> begun));
+      assertEquals(0, first.stop(GRACE));
+      assertEquals(List.of("started"), said());
+
+      assertEquals(3, second.stop(GRACE));
+
+      Files.createFile(Path.of(said + ".go"));
+      assertEquals(
+          List.of("started", "cleaned", "lives"),
+          Awaited.value(this::said, all -> all.size() == 3));
+      assertEquals(128 + 15, series.start(script("exec sleep 60", "")).stop(GRACE));
+    }
+  }
+
+  /// Returns a command whose `$0` is the file that [#said] reads.
+  private ProcessBuilder script(String script, String argument) {
+    List<String> command =
+        List.of("sh", "-c", script, directory.resolve("said").toString(), argument);
+    return GuardedProcess.builder(command).redirectError(Redirect.DISCARD);
+  }
+
   /// Returns when the script has written its first line to the file `$0`.
   private GuardedProcess start(String script, String argument) throws Exception {
     return start(script, argument, OperatingSystem.current());
@@ -110,11 +142,8 @@ class GuardedProcessTest {
 
   private GuardedProcess start(String script, String argument, OperatingSystem system)
       throws Exception {
-    Path said = Files.createFile(directory.resolve("said"));
-    List<String> command = List.of("sh", "-c", script, said.toString(), argument);
-    GuardedProcess started =
-        GuardedProcess.start(
-            GuardedProcess.builder(command).redirectError(Redirect.DISCARD), Duration.ZERO, system);
+    Files.createFile(directory.resolve("said"));
+    GuardedProcess started = GuardedProcess.start(script(script, argument), Duration.ZERO, system);
     assertTrue(Awaited.value(() -> !said().isEmpty(), begun -> begun));
     return started;
   }

@@ -66,15 +66,21 @@ class JvmGuardTest {
 
   @Test
   void aCommandAndItsChildAreKilledWhenTheProgramDies() throws Exception {
+    Process earlier = Command.java().start();
     Process command = Command.java("parent").start();
     ProcessHandle child = childOf(command);
 
     try (Writer lines = JvmGuard.builder().start().outputWriter()) {
-      lines.write(command.pid() + "\n");
+      lines.write(earlier.pid() + "\ndetach\n" + command.pid() + "\n");
     }
 
-    assertEnds(command.toHandle());
-    assertEnds(child);
+    try {
+      assertEnds(command.toHandle());
+      assertEnds(child);
+      assertTrue(earlier.isAlive());
+    } finally {
+      earlier.destroyForcibly();
+    }
   }
 
   @Test
