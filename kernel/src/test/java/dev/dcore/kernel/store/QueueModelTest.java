@@ -87,7 +87,10 @@ class QueueModelTest {
 
   private QueueAnswer expected(QueueCommand command) {
     return switch (command) {
-      case QueueCommand.GiveBack _, QueueCommand.Clear _, QueueCommand.KeyedPut _ ->
+      case QueueCommand.GiveBack _,
+          QueueCommand.Clear _,
+          QueueCommand.KeyedPut _,
+          QueueCommand.PutAll _ ->
           throw new AssertionError("never drawn");
       case QueueCommand.Put put -> {
         set(

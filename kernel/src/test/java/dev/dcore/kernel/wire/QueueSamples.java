@@ -22,6 +22,7 @@ public final class QueueSamples {
     all.put("put", new QueueCommand.Put("jobs", "order-7", BODY, SECOND, 5));
     var put = new QueueCommand.Put("jobs", "order-7", BODY, SECOND, 5);
     all.put("keyed-put", new QueueCommand.KeyedPut(put, "ann", 300));
+    all.put("put-all", new QueueCommand.PutAll("jobs", List.of(BODY, BODY), SECOND, 5, "ann"));
     all.put("delete-keyed", new QueueCommand.Delete("jobs", 300, true));
     all.put("take", new QueueCommand.Take("jobs", 10, 30 * SECOND));
     all.put("ack", new QueueCommand.Ack("jobs", 300, 305));
@@ -31,6 +32,7 @@ public final class QueueSamples {
     all.put("retry", new QueueCommand.Retry("jobs", 300));
     all.put("delete", new QueueCommand.Delete("jobs", 300));
     all.put("give-back", new QueueCommand.GiveBack("jobs", 300, 305, SECOND));
+    all.put("put-back", new QueueCommand.GiveBack("jobs", 300, 305, 0, true));
     all.put("clear", new QueueCommand.Clear("jobs", SECOND));
     return all;
   }

@@ -82,8 +82,14 @@ public final class StoreVersion {
   /// A job may have a key.
   public static final int JOB_KEYS = 8;
 
+  /// One command can add many jobs.
+  public static final int JOB_BATCHES = 8;
+
   /// A job remembers when it first became due.
   public static final int JOB_START = 8;
+
+  /// A job that was taken but never started can return to the front of its queue.
+  public static final int JOB_PLACE_KEPT = 8;
 
   /// A retry of a delayed job ends its delay.
   public static final int DELAYED_JOB_RETRIED = 8;

@@ -249,8 +249,11 @@ final class CallAudit {
   private static void describeQueueCommand(AuditEntry entry, byte[] body, byte @Nullable [] answer)
       throws MalformedFrame {
     QueueCommand command = QueueMessages.COMMANDS.decode(body);
-    QueueCommand named = command instanceof QueueCommand.KeyedPut keyed ? keyed.put() : command;
-    entry.operation(operation("queue.", named)).name(command.queue());
+    boolean adds = command instanceof QueueCommand.Addition;
+    entry.operation(adds ? "queue.put" : operation("queue.", command)).name(command.queue());
+    if (command instanceof QueueCommand.PutAll all) {
+      entry.detail("jobs", all.bodies().size());
+    }
     // Mark a `Take` command that returned no jobs as a no-op. Idle workers poll with this command
     // constantly, and would otherwise flood the log.
     if (command instanceof QueueCommand.Take

@@ -124,6 +124,7 @@ final class RawCalls {
         List.of(
             new QueueCommand.Put(name, "", VALUE, 0, 1),
             new QueueCommand.KeyedPut(new QueueCommand.Put(name, "", VALUE, 0, 1), "key", 0),
+            new QueueCommand.PutAll(name, List.of(VALUE, VALUE), 0, 1, ""),
             new QueueCommand.Take(name, 1, SECOND),
             new QueueCommand.Ack(name, 1, 1),
             new QueueCommand.Release(name, 1, 1, 0),

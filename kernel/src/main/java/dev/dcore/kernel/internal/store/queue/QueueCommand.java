@@ -1,5 +1,6 @@
 package dev.dcore.kernel.internal.store.queue;
 
+import java.util.List;
 import java.util.Optional;
 
 /// The commands of the [QueueMachine]. A queue exists only while it has jobs. A job is *dead* once
@@ -19,7 +20,7 @@ public sealed interface QueueCommand {
     long taken();
   }
 
-  /// A command that adds a job.
+  /// A command that adds jobs.
   sealed interface Addition extends QueueCommand {}
 
   /// Adds a job without a key.
@@ -40,6 +41,17 @@ public sealed interface QueueCommand {
     @Override
     public String queue() {
       return put.queue();
+    }
+  }
+
+  /// Adds jobs without ids in this order, either all or none. Together they may be as large as one
+  /// job.
+  ///
+  /// @param key the key of all jobs, or empty
+  record PutAll(String queue, List<byte[]> bodies, long delayNanos, int attemptsMax, String key)
+      implements Addition {
+    Put put(byte[] body) {
+      return new Put(queue, "", body, delayNanos, attemptsMax);
     }
   }
 
@@ -79,7 +91,15 @@ public sealed interface QueueCommand {
 
   /// Like [Release], but does not count the attempt, because the worker is stopping or never
   /// received the job.
-  record GiveBack(String queue, long number, long taken, long delayNanos) implements ByWorker {}
+  ///
+  /// @param keepsPlace whether the job returns to the front of the queue, whatever the delay.
+  ///   Before command version 8, it goes behind the waiting jobs anyway
+  record GiveBack(String queue, long number, long taken, long delayNanos, boolean keepsPlace)
+      implements ByWorker {
+    public GiveBack(String queue, long number, long taken, long delayNanos) {
+      this(queue, number, taken, delayNanos, false);
+    }
+  }
 
   /// Extends a job's visibility timeout.
   ///

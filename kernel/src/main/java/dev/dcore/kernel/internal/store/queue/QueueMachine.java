@@ -121,6 +121,7 @@ public final class QueueMachine implements StateMachine, Metered {
           case QueueCommand.Put put -> queues.put(put, "", 0);
           case QueueCommand.KeyedPut keyed ->
               queues.put(keyed.put(), keyed.key(), keyed.predecessor());
+          case QueueCommand.PutAll all -> queues.putAll(all);
           case QueueCommand.Take take -> queues.take(take);
           case QueueCommand.Ack ack -> queues.ack(ack);
           case QueueCommand.Release release -> queues.release(release);
@@ -266,6 +267,7 @@ public final class QueueMachine implements StateMachine, Metered {
     return switch (decoded) {
       case QueueCommand.Put put -> refusal(put, "", 0, state);
       case QueueCommand.KeyedPut keyed -> refusal(keyed, state);
+      case QueueCommand.PutAll all -> refusal(all, state);
       case QueueCommand.Retry retry -> refusal(retry, state);
       case QueueCommand.Delete delete -> refusal(delete, state);
       case QueueCommand.Take take ->
@@ -288,6 +290,26 @@ public final class QueueMachine implements StateMachine, Metered {
     }
     Refusal key = invalid(NamedRules.name("a job's key", keyed.key()));
     return key.isEmpty() ? refusal(keyed.put(), keyed.key(), keyed.predecessor(), state) : key;
+  }
+
+  private static Refusal refusal(QueueCommand.PutAll all, StateReader state) {
+    if (StoreVersion.of(state) < StoreVersion.JOB_BATCHES) {
+      return notUpgraded("batches of jobs");
+    }
+    int jobs = all.bodies().size();
+    long bytes = all.bodies().stream().mapToLong(body -> body.length).sum();
+    if (jobs > QueueState.CHANGED_MAX || bytes > BODY_BYTES_MAX) {
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the batch has %s jobs and %s bytes; the limits are %s and %s"
+              .formatted(jobs, bytes, QueueState.CHANGED_MAX, BODY_BYTES_MAX));
+    }
+    QueueCommand.Put empty = all.put(new byte[0]);
+    Refusal options =
+        all.key().isEmpty()
+            ? refusal(empty, "", 0, state)
+            : refusal(new QueueCommand.KeyedPut(empty, all.key(), 0), state);
+    return options.isEmpty() ? room(jobs, bytes, all.key(), state) : options;
   }
 
   private static Refusal refusal(QueueCommand.Retry retry, StateReader state) {
@@ -335,17 +357,21 @@ public final class QueueMachine implements StateMachine, Metered {
     if (refusal.isEmpty()) {
       refusal = invalid(NamedRules.time("a delay", 0, put.delayNanos()));
     }
-    // The space check returns an empty message, which means no refusal, if the job fits.
     return refusal.isEmpty() && QueueState.needsRoom(state, put, key, predecessor)
-        ? new Refusal(
-            ErrorCode.STORE_FULL,
-            NamedRules.room(
-                "jobs",
-                put.body().length,
-                key.isEmpty() ? 2 : 3,
-                state,
-                "finish or delete jobs, or free other space, such as a topic's backlog"))
+        ? room(1, put.body().length, key, state)
         : refusal;
+  }
+
+  /// Returns an empty refusal if the store has room for the jobs.
+  private static Refusal room(int jobs, long bytes, String key, StateReader state) {
+    return new Refusal(
+        ErrorCode.STORE_FULL,
+        NamedRules.room(
+            "jobs",
+            bytes,
+            jobs * (key.isEmpty() ? 2 : 3),
+            state,
+            "finish or delete jobs, or free other space, such as a topic's backlog"));
   }
 
   private static Refusal refusal(QueueCommand.Fail fail, StateReader state) {

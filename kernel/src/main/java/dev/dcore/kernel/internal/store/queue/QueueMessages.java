@@ -101,6 +101,7 @@ public final class QueueMessages {
           .plain(CLEAR_CODE, "clear", QueueCommand.Clear.class)
           .plain(10, "fail", QueueCommand.Fail.class)
           .add(11, QueueCommand.KeyedPut.class, KEYED_PUT)
+          .plain(12, "put all", QueueCommand.PutAll.class)
           // Type code 127 is reserved for OlderIds.SWEEP.
           .typed();
 

@@ -326,6 +326,13 @@ public final class QueueState {
     return new QueueAnswer.Added(number, true);
   }
 
+  QueueAnswer putAll(QueueCommand.PutAll all) {
+    for (byte[] body : all.bodies()) {
+      var _ = put(all.put(body), all.key(), 0);
+    }
+    return new QueueAnswer.Changed(all.bodies().size());
+  }
+
   /// Returns the job as the first of its key. It goes behind the jobs that are already due, however
   /// long it was held back, so that a key with a backlog takes turns with the others.
   private QueuedJob asFirst(String queue, QueuedJob job) {
@@ -397,7 +404,13 @@ public final class QueueState {
 
   QueueAnswer giveBack(QueueCommand.GiveBack back) {
     long due = after(state.nowNanos(), back.delayNanos());
-    return change(back.queue(), back.number(), back.taken(), job -> job.givenBack(due));
+    // The job was the first when it was taken, and it started no later than it was due then.
+    boolean first = back.keepsPlace() && StoreVersion.of(state) >= StoreVersion.JOB_PLACE_KEPT;
+    return change(
+        back.queue(),
+        back.number(),
+        back.taken(),
+        job -> job.givenBack(first ? job.startNanos() : due));
   }
 
   QueueAnswer extend(QueueCommand.Extend extend) {

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.QueueAnswer;
 import dev.dcore.kernel.store.QueuedJob;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,36 @@ class QueueUpgradeTest {
 
     assertEquals(version == 6, answer.combines());
     assertEquals(acks ? second : first, answer.jobs().getFirst().number());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, true, false", "8, true, true", "8, false, false"})
+  void aJobKeepsItsPlaceIfTheVersionAllowsIt(int version, boolean asked, boolean keepsPlace) {
+    jobs.allow(version);
+    long first = jobs.put(1, "a", 1);
+    long second = jobs.put(1, "b", 1);
+    long receipt = jobs.take(2, 1, 10).getFirst().taken();
+
+    assertEquals(1, jobs.changed(3, new QueueCommand.GiveBack("q", first, receipt, 0, asked)));
+
+    assertEquals(keepsPlace ? first : second, jobs.take(4, 1, 10).getFirst().number());
+  }
+
+  @Test
+  void aBatchNeedsItsVersionAndRoomForAllItsJobs() throws Exception {
+    assertEquals(ErrorCode.UNSUPPORTED, jobs.refusalAt(7, batch(2, 1, 5, "")).code());
+    assertTrue(jobs.refusalAt(8, batch(1_000, 1, 5, "ann")).isEmpty());
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, jobs.refusalAt(8, batch(1_001, 1, 5, "")).code());
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, jobs.refusalAt(8, batch(2, 200_000, 5, "")).code());
+    assertEquals(ErrorCode.INVALID_ARGUMENT, jobs.refusalAt(8, batch(2, 1, 0, "")).code());
+    assertEquals(ErrorCode.INVALID_ARGUMENT, jobs.refusalAt(8, batch(2, 1, 5, "a\tb")).code());
+    assertEquals("", jobs.refusal(batch(2, 1, 5, ""), 100_000));
+    assertTrue(jobs.refusal(batch(1_000, 1, 5, ""), 100_000).contains("no room"));
+  }
+
+  private static QueueCommand batch(int count, int bytes, int attempts, String key) {
+    return new QueueCommand.PutAll(
+        "q", Collections.nCopies(count, new byte[bytes]), 0, attempts, key);
   }
 
   /// An older agent passes a client's command on unchanged.
