@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a worker's calls to the HTTP [QueueApi] of an agent (a server). CLI commands use this
-/// class for all calls. Clients use it only to wait for jobs, and to extend a job's visibility
-/// timeout.
+/// Sends a worker's calls to the HTTP [QueueApi] of an agent (a server). A command under `dcore
+/// lock` uses this class for all calls. Other clients use it only to wait for jobs, and to extend a
+/// job's visibility timeout.
 public record AgentJobs(StoreAgents agents) implements JobPort {
   /// The minimum timeout of a request that extends a job's visibility timeout. It is short, so that
   /// there is time to try another agent before the job is given to another worker.

@@ -22,6 +22,7 @@ final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
   private final Attempts attempts;
   private final OrderlyStop shutdown;
   private final Worker<RuntimeException> worker;
+  private final EarlyTake earlyTake;
 
   /// Registers the worker thread with the graceful shutdown, and records whether the shutdown has
   /// interrupted it. Only the worker thread uses this field.
@@ -39,6 +40,7 @@ final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
     this.shutdown = queues.stop;
     this.worker =
         new Worker<>(queues, queue.name, visibility, this, Retry.logged(queues.scheduler));
+    this.earlyTake = new EarlyTake(queues, visibility, worker::isClosed);
   }
 
   /// Starts the worker on its own thread.
@@ -88,6 +90,11 @@ final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
   }
 
   @Override
+  public Worker.@Nullable Prefetch prefetched() {
+    return earlyTake.end();
+  }
+
+  @Override
   public Worker.Outcome run(TakenJob job) {
     synchronized (this) {
       handlerThread = Thread.currentThread();
@@ -95,8 +102,10 @@ final class HandlerWorker<T> implements Worker.Runner<RuntimeException> {
       attempts.add(job.receipt());
     }
     try {
-      boolean handled = queue.handle(handler, job, worker::wasClosed);
-      return handled ? Worker.Outcome.DONE : Worker.Outcome.CUT_SHORT;
+      if (!queue.handle(handler, job, worker::wasClosed, earlyTake.begin(job))) {
+        return Worker.Outcome.CUT_SHORT;
+      }
+      return attempts.isOpen(job.receipt()) ? Worker.Outcome.DONE : Worker.Outcome.SETTLED;
     } catch (Throwable e) {
       if (trackedWork != null && trackedWork.isCutShort()) {
         LOG.info("{} was interrupted by the shutdown; the attempt does not count", job);

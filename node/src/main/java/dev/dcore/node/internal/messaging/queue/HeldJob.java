@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the public [Job] handle: a [TakenJob] together with its queue.
@@ -26,13 +27,15 @@ public final class HeldJob<T> extends Job<T> {
 
   private final StoredQueue<T> queue;
   private final TakenJob job;
+  private final UnaryOperator<MachineSteps.Commit> aroundCommit;
 
   /// The last call that returns the job to its queue.
   private volatile @Nullable CompletableFuture<Boolean> lastReturn;
 
-  HeldJob(StoredQueue<T> queue, TakenJob job) {
+  HeldJob(StoredQueue<T> queue, TakenJob job, UnaryOperator<MachineSteps.Commit> aroundCommit) {
     this.queue = queue;
     this.job = job;
+    this.aroundCommit = aroundCommit;
   }
 
   @Override
@@ -130,6 +133,7 @@ public final class HeldJob<T> extends Job<T> {
     steps.aroundCommit(
         commit ->
             () -> queue.queues.attempts.end(job.receipt(), commit, KvAnswer.Decided::succeeded));
+    steps.aroundCommit(aroundCommit);
   }
 
   @Override

@@ -39,7 +39,7 @@ public interface JobPort {
   default CompletableFuture<Void> giveBack(List<TakenJob> jobs) {
     return CompletableFuture.allOf(
         jobs.stream()
-            .map(job -> submit(job.receipt().giveBack(Duration.ZERO)))
+            .map(job -> submit(job.receipt().putBack()))
             .toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -26,20 +26,31 @@ record LateTakes(JobPort port, Scheduler scheduler) implements UndoableCommands.
     return QueueMessages.isTake(command);
   }
 
-  /// Returns the jobs to their queue. It retries only until the visibility timeout expires, because
-  /// the jobs then become available anyway.
   @Override
   public void undo(byte[] command, byte[] result) {
     try {
       var take = (QueueCommand.Take) QueueMessages.COMMANDS.decode(command);
       var taken = (QueueAnswer.Taken) QueueMessages.ANSWERS.decode(result);
-      List<TakenJob> jobs = TakenJob.allOf(take.queue(), taken);
-      Retry retry = new Retry(scheduler, LOG::debug, Duration.ofNanos(take.nanos()));
-      var _ = retry.run(() -> Failures.join(port.giveBack(jobs).thenApply(_ -> true)));
-    } catch (MalformedFrame | DcoreException | InterruptedException e) {
-      LOG.warn(
-          "Cannot requeue undelivered jobs before their visibility timeout expires: {}",
-          e.getMessage());
+      requeue(TakenJob.allOf(take.queue(), taken), Duration.ofNanos(take.nanos()));
+    } catch (MalformedFrame e) {
+      warn(e);
     }
+  }
+
+  /// Returns jobs to their queue. It retries only until the visibility timeout expires, because the
+  /// jobs then become available anyway.
+  void requeue(List<TakenJob> jobs, Duration visibility) {
+    try {
+      Retry retry = new Retry(scheduler, LOG::debug, visibility);
+      var _ = retry.run(() -> Failures.join(port.giveBack(jobs).thenApply(_ -> true)));
+    } catch (DcoreException | InterruptedException e) {
+      warn(e);
+    }
+  }
+
+  private static void warn(Exception e) {
+    LOG.warn(
+        "Cannot requeue undelivered jobs before their visibility timeout expires: {}",
+        e.getMessage());
   }
 }

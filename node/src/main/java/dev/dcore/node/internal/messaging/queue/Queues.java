@@ -95,6 +95,13 @@ public final class Queues implements JobPort {
     return new StoredQueue<>(this, name, type, payloads);
   }
 
+  /// See [QueueCommand.PutAll].
+  public void putAll(String queue, List<byte[]> bodies, Duration delay, int attempts, String key)
+      throws DcoreException {
+    var all = new QueueCommand.PutAll(queue, bodies, NANOSECONDS.convert(delay), attempts, key);
+    int _ = Failures.join(machine.store().write(port -> change(port, all)));
+  }
+
   @Override
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
       throws DcoreException {
@@ -157,6 +164,14 @@ public final class Queues implements JobPort {
             first ->
                 first.jobs().stream()
                     .anyMatch(job -> job.state(first.nowNanos()) == QueuedJob.State.WAITING));
+  }
+
+  /// Takes the next job if one is due.
+  CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    var take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility));
+    return machine
+        .submit(take, QueueAnswer.Taken.class)
+        .thenApply(taken -> TakenJob.allOf(queue, taken));
   }
 
   @Override

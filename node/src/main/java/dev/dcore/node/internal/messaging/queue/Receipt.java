@@ -50,6 +50,11 @@ public record Receipt(String queue, long job, long taken) {
     return new QueueCommand.GiveBack(queue, job, taken, NANOSECONDS.convert(delay));
   }
 
+  /// Returns a job that has not started to the front of its queue, as if it had never been taken.
+  QueueCommand.ByWorker putBack() {
+    return new QueueCommand.GiveBack(queue, job, taken, 0, true);
+  }
+
   /// Restarts the visibility timeout.
   QueueCommand.ByWorker extend(Duration visibility) {
     return new QueueCommand.Extend(queue, job, taken, NANOSECONDS.convert(visibility));

@@ -22,6 +22,7 @@ import dev.dcore.node.internal.base.evolution.UnknownFields;
 import dev.dcore.node.internal.context.OrderlyStop;
 import dev.dcore.node.internal.context.Pass;
 import dev.dcore.node.internal.messaging.Payloads;
+import dev.dcore.node.internal.store.MachineSteps.Commit;
 import dev.dcore.node.internal.store.OptimisticTransaction;
 import dev.dcore.node.internal.store.StorePort;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,15 +123,21 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   /// Runs one attempt at a job. The simulator's timeline shows the calls of this method.
   ///
+  /// @param aroundCommit wraps the commit of each transaction that ends the attempt
   /// @return false if the worker was closed before the handler could start
-  boolean handle(JobHandler<T> handler, TakenJob taken, BooleanSupplier closed) throws Exception {
+  boolean handle(
+      JobHandler<T> handler,
+      TakenJob taken,
+      BooleanSupplier closed,
+      UnaryOperator<Commit> aroundCommit)
+      throws Exception {
     T body;
     try {
       body = decode(taken.body());
     } catch (IOException | RuntimeException e) {
       throw new UnreadableJob(e);
     }
-    HeldJob<T> job = new HeldJob<>(this, taken);
+    HeldJob<T> job = new HeldJob<>(this, taken, aroundCommit);
     HeldJob.CURRENT.set(job);
     try {
       if (closed.getAsBoolean()) {
@@ -171,7 +179,9 @@ public final class StoredQueue<T> extends JobQueue<T> {
             List<TakenJob> jobs = takeCall.call();
             interruptSignal.cancel(false); // Do not interrupt the caller's callbacks below.
             if (!result.complete(
-                jobs.stream().<Job<T>>map(job -> new HeldJob<>(this, job)).toList())) {
+                jobs.stream()
+                    .<Job<T>>map(job -> new HeldJob<>(this, job, commit -> commit))
+                    .toList())) {
               queues.giveBack(jobs).join();
             }
           } catch (DcoreException | RuntimeException e) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// the job's limit only if the work itself fails. Thread-safe.
 ///
 /// Each acknowledgement also requests the next job, so a busy worker waits for one commit per job.
-/// The next job starts only after the store has answered the acknowledgement.
+/// If a transaction acknowledges the job, the request follows that commit ([EarlyTake]). The next
+/// job starts only after the store has answered the acknowledgement.
 ///
 /// @param <X> an exception that the runner may throw to end the worker
 public final class Worker<X extends Exception> {
@@ -33,9 +34,13 @@ public final class Worker<X extends Exception> {
   /// How an attempt ended.
   public sealed interface Outcome {
     Outcome DONE = new Done();
+    Outcome SETTLED = new Settled();
     Outcome CUT_SHORT = new CutShort();
 
     record Done() implements Outcome {}
+
+    /// The job's own code has acknowledged or released it, and the store has confirmed that.
+    record Settled() implements Outcome {}
 
     /// The work failed, and the attempt counts.
     ///
@@ -67,6 +72,11 @@ public final class Worker<X extends Exception> {
       return false;
     }
 
+    /// Hands over the request for the next job, if the last call of [#run] has sent one.
+    default @Nullable Prefetch prefetched() {
+      return null;
+    }
+
     /// Returns whether the runner is shutting down, in which case the worker starts no more jobs.
     default boolean isStopping() {
       return false;
@@ -79,7 +89,7 @@ public final class Worker<X extends Exception> {
   /// @param sentNanos the time just before the request was sent
   /// @param jobs the prefetched jobs. A failed request yields an empty list, and the worker then
   ///   falls back on an ordinary take
-  private record Prefetch(long sentNanos, CompletableFuture<List<TakenJob>> jobs) {}
+  public record Prefetch(long sentNanos, CompletableFuture<List<TakenJob>> jobs) {}
 
   private final JobPort port;
   private final String queue;
@@ -184,7 +194,7 @@ public final class Worker<X extends Exception> {
     }
   }
 
-  private synchronized boolean isClosed() {
+  synchronized boolean isClosed() {
     return closed || runner.isStopping();
   }
 
@@ -229,6 +239,7 @@ public final class Worker<X extends Exception> {
     unsettled = job;
     Receipt receipt = job.receipt();
     Outcome outcome = Outcome.CUT_SHORT;
+    boolean begun = false;
     try (JobLease lease =
         new JobLease(
             () -> port.submit(receipt.extend(visibility)),
@@ -238,18 +249,22 @@ public final class Worker<X extends Exception> {
             scheduler,
             sentNanos)) {
       timer.watch(lease);
-      if (lease.begin(this::isClosed)) {
+      begun = lease.begin(this::isClosed);
+      if (begun) {
         running = job;
         outcome = runner.run(job);
       }
     } finally {
       running = null;
+      prefetch = runner.prefetched();
       switch (outcome) {
         case Outcome.Done _ -> endAttempt(() -> ackAndPoll(receipt));
+        case Outcome.Settled _ -> {}
         case Outcome.Failed(String failure) ->
             endAttempt(receipt.release(Job.delayAfter(job.attempt()), failure));
         case Outcome.Unreadable(String failure) -> endUnreadable(job, failure);
-        case Outcome.CutShort _ -> endAttempt(receipt.giveBack(Duration.ZERO));
+        case Outcome.CutShort _ ->
+            endAttempt(begun ? receipt.giveBack(Duration.ZERO) : receipt.putBack());
       }
     }
     unsettled = null;
