@@ -241,6 +241,38 @@ class QueueCommandsTest {
     ChildCommand.killAndAwaitDescendants(startWorker("killed", directory.resolve("killed")));
   }
 
+  /// A command's `DCORE_COMMANDS` ends with the id of its guard and its own number.
+  @Test
+  @Needs("posix")
+  void jobsShareAGuardThatEndsTheLastWithItsKilledWorker() throws Exception {
+    Path said = Files.createFile(directory.resolve("series"));
+    for (String seconds : List.of("0", "0", "600")) {
+      succeeds("put", "series", seconds);
+    }
+    String script = "echo $DCORE_FENCING_TOKEN ${DCORE_COMMANDS%-*} >>$0; exec sleep $(cat)";
+    Process worker =
+        ChildCommand.start(
+            "queue",
+            "work",
+            "series",
+            "--data-dir=" + directory,
+            "--",
+            "sh",
+            "-c",
+            script,
+            said.toString());
+    try {
+      Dcore.await("the third job runs", PATIENCE, () -> Files.readAllLines(said).size() == 3);
+    } finally {
+      ChildCommand.killAndAwaitDescendants(worker);
+    }
+
+    List<String[]> jobs = Files.readAllLines(said).stream().map(it -> it.split(" ", 2)).toList();
+    assertEquals(jobs.get(0)[1], jobs.get(2)[1]);
+    long logEntries = Long.parseLong(jobs.get(2)[0]) - Long.parseLong(jobs.get(0)[0]);
+    assertTrue(logEntries < 4, logEntries + " log entries for two jobs");
+  }
+
   /// `WorkerTest` has the quick version of this test.
   @Test
   @Tag("soak")

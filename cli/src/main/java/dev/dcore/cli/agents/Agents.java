@@ -1,9 +1,13 @@
 package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.coordinators.Holding;
+import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.internal.store.Fence;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.internal.base.InheritedGrants;
 import dev.dcore.node.internal.context.Scheduler;
 import dev.dcore.node.internal.endpoints.Caller;
 import dev.dcore.node.internal.endpoints.Endpoint;
@@ -217,6 +221,27 @@ public final class Agents {
       // Assume that the agent has a replica if the store is not bootstrapped yet (UNAVAILABLE), or
       // if the token may not read the store's status (PERMISSION_DENIED).
       return e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.PERMISSION_DENIED;
+    }
+  }
+
+  /// Returns the id of the cluster's store. An agent may lack this operation.
+  public String storeId() throws CommandFailed, InterruptedException {
+    try {
+      return call(RemoteApi.ID).store();
+    } catch (CommandFailed e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return InheritedGrants.UNKNOWN_STORE;
+    }
+  }
+
+  /// Makes this thread's writes to the store a holder's, if the command runs under `dcore lock`.
+  public void inheritGrants(KvStore store) throws CommandFailed, InterruptedException {
+    String grants = InheritedGrants.ofThisProcess();
+    if (!grants.isEmpty()) {
+      Fence fence = InheritedGrants.fence(grants, storeId());
+      var _ = Holding.inherit(store, () -> fence);
     }
   }
 

@@ -3,7 +3,10 @@ package dev.dcore.cli.agents;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.internal.context.OrderlyStop;
 import dev.dcore.node.internal.context.Scheduler;
+import dev.dcore.node.internal.messaging.queue.AgentJobs;
+import dev.dcore.node.internal.messaging.queue.Queues;
 import dev.dcore.node.internal.remote.Remote;
 import dev.dcore.node.internal.remote.StoreAgents;
 import dev.dcore.node.internal.store.Retry;
@@ -16,11 +19,23 @@ import org.jspecify.annotations.Nullable;
 public final class StoreSession implements AutoCloseable {
   private final Remote remote;
 
+  private StoreSession(Remote remote) {
+    this.remote = remote;
+  }
+
+  /// Opens a session that connects with its first request. Under `dcore lock`, this thread's writes
+  /// need that lock, like those over HTTP.
+  public static StoreSession forWrites(Agents agents) throws CommandFailed, InterruptedException {
+    Remote remote = agents.connectStore();
+    agents.inheritGrants(remote.connect(AgentCalls.STORE_TIMEOUT));
+    return new StoreSession(remote);
+  }
+
   /// Opens a session and tries to connect.
   ///
   /// @throws CommandFailed on a usage error in the agent options
   public StoreSession(Agents agents) throws CommandFailed {
-    this.remote = agents.connectStore();
+    this(agents.connectStore());
     try {
       // Connect now, so that usage errors are reported early. Ordinary failures (exit code 1) are
       // ignored, because the next request reconnects.
@@ -36,6 +51,14 @@ public final class StoreSession implements AutoCloseable {
 
   public StoreAgents agents() {
     return remote.agents(AgentCalls.STORE_TIMEOUT);
+  }
+
+  public Queues queues() {
+    return new Queues(
+        remote.store(AgentCalls.STORE_TIMEOUT),
+        new AgentJobs(agents()),
+        OrderlyStop.ofClient(remote.scheduler()),
+        remote.scheduler());
   }
 
   /// Returns a retry policy that prints the reason for retrying to standard error.

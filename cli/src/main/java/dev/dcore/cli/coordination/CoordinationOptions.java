@@ -2,11 +2,7 @@ package dev.dcore.cli.coordination;
 
 import dev.dcore.cli.agents.Agents;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.io.coordinators.Holding;
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.internal.store.Fence;
-import dev.dcore.node.internal.base.InheritedGrants;
 import dev.dcore.node.internal.members.MembersApi;
 import dev.dcore.node.internal.remote.RemoteApi;
 import dev.dcore.node.internal.security.ThisMachine;
@@ -47,28 +43,6 @@ final class CoordinationOptions {
 
   static RemoteApi.Coordinator describe(Agents agents) throws CommandFailed, InterruptedException {
     return agents.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED);
-  }
-
-  /// Returns the id of the cluster's store. An agent may lack this operation.
-  static String storeId(Agents agents) throws CommandFailed, InterruptedException {
-    try {
-      return agents.call(RemoteApi.ID).store();
-    } catch (CommandFailed e) {
-      if (e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-      return InheritedGrants.UNKNOWN_STORE;
-    }
-  }
-
-  /// Makes this thread's writes a holder's, if the command runs under `dcore lock`.
-  static void inheritGrants(Agents agents, LinearizableStore store)
-      throws CommandFailed, InterruptedException {
-    String grants = InheritedGrants.ofThisProcess();
-    if (!grants.isEmpty()) {
-      Fence fence = InheritedGrants.fence(grants, storeId(agents));
-      var _ = Holding.inherit(store.store(), () -> fence);
-    }
   }
 
   private static LinearizableStore connect(Agents agents) throws CommandFailed {

@@ -157,7 +157,7 @@ public final class CoordinatorCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       try (LinearizableStore store = CoordinationOptions.open(agents)) {
-        CoordinationOptions.inheritGrants(agents, store);
+        agents.inheritGrants(store.store());
         ExportFile.ImportResult result = ExportFile.read(store.store(), file, replace);
         JsonObject json =
             new JsonObject()

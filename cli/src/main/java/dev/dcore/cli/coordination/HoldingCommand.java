@@ -109,7 +109,7 @@ abstract class HoldingCommand extends AskingCommand {
 
   private int hold(LinearizableStore store, Lock lock)
       throws CommandFailed, KvStoreFailed, InterruptedException {
-    String storeId = CoordinationOptions.storeId(agents);
+    String storeId = agents.storeId();
     try (Interrupts _ = Interrupts.to(() -> interrupted(store));
         Grant grant = lock.acquire(wait == null ? FOREVER : wait)) {
       CountDownLatch lost = new CountDownLatch(1);

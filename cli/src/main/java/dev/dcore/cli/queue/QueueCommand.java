@@ -3,12 +3,14 @@ package dev.dcore.cli.queue;
 import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.agents.NextPage;
+import dev.dcore.cli.agents.StoreSession;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.cli.messages.MessageText;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.internal.base.ShownText;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
@@ -96,24 +98,22 @@ public final class QueueCommand extends CommandGroup {
         description = "Maximum number of attempts (default: ${DEFAULT-VALUE}).")
     private int attempts;
 
+    /// The number of jobs from standard input that are known to be added.
+    private long added;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return job == null
           ? putLines()
-          : output.line(agents.callStore(QueueApi.PUT, request(job)), Put::text);
+          : output.line(agents.callStore(QueueApi.PUT, request(MessageText.bytes(job))), Put::text);
     }
 
-    private QueueApi.Put request(String text) {
-      return new QueueApi.Put(queue, id, key, delay, attempts, MessageText.bytes(text));
+    private QueueApi.Put request(byte[] body) {
+      return new QueueApi.Put(queue, id, key, delay, attempts, body);
     }
 
-    /// Adds one job through this agent, and returns the agent so that the next job can use it too.
-    private AdminClient putAt(AdminClient agent, String text)
-        throws CommandFailed, InterruptedException {
-      var _ = AgentCalls.callStore(agent, QueueApi.PUT, request(text));
-      return agent;
-    }
-
+    /// Adds the jobs of standard input. Only one request is in flight, and a batch is added as a
+    /// whole or not at all, so the added jobs are always a prefix of the input.
     private int putLines() throws CommandFailed, InterruptedException {
       if (id != null) {
         throw CommandFailed.usage("--id is for one job: pass the job as an argument");
@@ -124,13 +124,16 @@ public final class QueueCommand extends CommandGroup {
       }
       // Pick an agent. The argument names an agent to avoid; empty means none.
       AdminClient agent = agents.ofStore("");
-      long added = 0;
-      try {
-        JobInput input = new JobInput(System.in);
-        for (String next = input.next(); next != null; next = input.next()) {
-          String text = next;
-          agent = agents.failOver(agent, false, () -> agents.ofStore(""), at -> putAt(at, text));
-          added++;
+      try (JobBatches input = new JobBatches(new JobInput(System.in));
+          StoreSession session = StoreSession.forWrites(agents)) {
+        for (List<byte[]> batch = input.next(); !batch.isEmpty(); batch = input.next()) {
+          // If a batch is refused, single puts add the jobs that fit and find the reason. They also
+          // work with agents of 0.7.
+          if (batch.size() == 1 || !putAll(session, batch)) {
+            for (byte[] body : batch) {
+              agent = putOne(agent, body);
+            }
+          }
         }
       } catch (CommandFailed | IOException e) {
         throw new CommandFailed(
@@ -138,6 +141,43 @@ public final class QueueCommand extends CommandGroup {
       }
       String text = "added " + Output.count(added, "job");
       return output.line(new JsonObject().with("queue", queue).with("added", added), _ -> text);
+    }
+
+    /// Adds one job, and returns the agent that took it, so that the next job can use it too.
+    private AdminClient putOne(AdminClient preferred, byte[] body)
+        throws CommandFailed, InterruptedException {
+      return agents.failOver(
+          preferred,
+          false,
+          () -> agents.ofStore(""),
+          agent -> {
+            var _ = AgentCalls.callStore(agent, QueueApi.PUT, request(body));
+            added++;
+            return agent;
+          });
+    }
+
+    /// Adds the jobs with one command.
+    ///
+    /// @return false if none was added
+    /// @throws CommandFailed if the outcome is unknown
+    private boolean putAll(StoreSession session, List<byte[]> bodies) throws CommandFailed {
+      if ("".equals(key)) {
+        return false; // A batch would take it for no key.
+      }
+      try {
+        session
+            .queues()
+            .putAll(queue, bodies, delay, attempts, Objects.requireNonNullElse(key, ""));
+        added += bodies.size();
+        return true;
+      } catch (DcoreException e) {
+        if (!e.code().indeterminate()) {
+          return false;
+        }
+        String unknown = "the next " + bodies.size() + " jobs were added together or not at all: ";
+        throw new CommandFailed(AgentCalls.NOT_KNOWN + unknown + e.sentence(), e);
+      }
     }
 
     private static String text(QueueApi.Added put) {

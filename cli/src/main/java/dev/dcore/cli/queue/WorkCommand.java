@@ -5,8 +5,10 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.messages.MessageText;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.internal.base.InheritedGrants;
 import dev.dcore.node.internal.base.process.GuardedProcess;
 import dev.dcore.node.internal.messaging.queue.AgentJobs;
+import dev.dcore.node.internal.messaging.queue.JobPort;
 import dev.dcore.node.internal.messaging.queue.TakenJob;
 import dev.dcore.node.internal.messaging.queue.Worker;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,9 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
 
   private final CountDownLatch signalled = new CountDownLatch(1);
 
+  /// Set while the worker runs, and confined to its thread.
+  private GuardedProcess.@Nullable Series commands;
+
   // The most recently started job and its process. Guarded by `this`.
   private @Nullable Running running;
 
@@ -93,14 +99,17 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
     if (visibilityTimeout.isPositive() && visibilityTimeout.compareTo(Worker.VISIBILITY_MIN) < 0) {
       visibilityTimeout = Worker.VISIBILITY_MIN;
     }
-    try (StoreSession session = new StoreSession(agents)) {
+    try (StoreSession session = new StoreSession(agents);
+        GuardedProcess.Series series = new GuardedProcess.Series(graceAfterLoss())) {
+      commands = series;
+      // Queues needs one request for each job instead of two. But only over HTTP does an
+      // acknowledgement need the lock of an enclosing `dcore lock`.
+      JobPort port =
+          InheritedGrants.ofThisProcess().isEmpty()
+              ? session.queues()
+              : new AgentJobs(session.agents());
       Worker<CommandFailed> worker =
-          new Worker<>(
-              new AgentJobs(session.agents()),
-              queue,
-              visibilityTimeout,
-              this,
-              StoreSession.retry(null));
+          new Worker<>(port, queue, visibilityTimeout, this, StoreSession.retry(null));
       try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
         worker.run(idle);
         return 0;
@@ -181,7 +190,7 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
       Path input = Files.createTempFile("dcore-job-", "");
       try {
         builder.redirectInput(Files.write(input, MessageText.exact(job.body())).toFile());
-        GuardedProcess started = GuardedProcess.start(builder, graceAfterLoss());
+        GuardedProcess started = Objects.requireNonNull(commands).start(builder);
         // Windows cannot delete an open file, so try again after the command exits.
         var _ = started.process().onExit().thenRun(() -> delete(input));
         return started;
