@@ -47,7 +47,9 @@ class QueueLinesTest {
     // Only an insecure agent can be reached through a proxy without TLS.
     agent =
         Agent.start(
-            Node.builder().name("n1").insecure(true), directory, new InetSocketAddress(LOOPBACK, 0));
+            Node.builder().name("n1").insecure(true),
+            directory,
+            new InetSocketAddress(LOOPBACK, 0));
   }
 
   @AfterAll

@@ -102,8 +102,8 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
     try (StoreSession session = new StoreSession(agents);
         GuardedProcess.Series series = new GuardedProcess.Series(graceAfterLoss())) {
       commands = series;
-      // Queues needs one request for each job instead of two. But only over HTTP does an
-      // acknowledgement need the lock of an enclosing `dcore lock`.
+      // HTTP takes two requests for each job, but only there is an acknowledgement checked against
+      // the grant of an enclosing `dcore lock`.
       JobPort port =
           InheritedGrants.ofThisProcess().isEmpty()
               ? session.queues()

@@ -53,23 +53,17 @@ public final class GuardedProcess {
   /// guard costs more than a short command. Not thread-safe.
   public static final class Series implements AutoCloseable {
     private final Duration orphanGrace;
-    private final OperatingSystem system;
     private @Nullable GuardedProcess last;
 
     /// @param orphanGrace the time between TERM and KILL if this program has died
     public Series(Duration orphanGrace) {
-      this(orphanGrace, OperatingSystem.current());
-    }
-
-    Series(Duration orphanGrace, OperatingSystem system) {
       this.orphanGrace = orphanGrace;
-      this.system = system;
     }
 
     /// Like [GuardedProcess#start(ProcessBuilder)].
     public GuardedProcess start(ProcessBuilder command) throws IOException {
       Guard idle = idleGuard();
-      Guard next = idle != null ? idle : Guard.start(orphanGrace, system);
+      Guard next = idle != null ? idle : Guard.start(orphanGrace, OperatingSystem.current());
       last = next.watch(command, true);
       return last;
     }
@@ -183,15 +177,7 @@ public final class GuardedProcess {
   ///
   /// @throws IOException if the command or its guard cannot be started
   public static GuardedProcess start(ProcessBuilder command) throws IOException {
-    return start(command, ORPHAN_GRACE);
-  }
-
-  /// Starts the command like [#start(ProcessBuilder)], with a custom grace period.
-  ///
-  /// @param orphanGrace the time between TERM and KILL if this program has died
-  public static GuardedProcess start(ProcessBuilder command, Duration orphanGrace)
-      throws IOException {
-    return start(command, orphanGrace, OperatingSystem.current());
+    return start(command, ORPHAN_GRACE, OperatingSystem.current());
   }
 
   static GuardedProcess start(ProcessBuilder command, Duration orphanGrace, OperatingSystem system)

@@ -34,8 +34,8 @@ public interface JobPort {
     return new Polled(submit(ack), CompletableFuture.completedFuture(List.of()));
   }
 
-  /// Returns jobs to the queue that were taken but never reached a worker. If this fails, they
-  /// become available again when their visibility timeout expires.
+  /// Returns jobs that were taken but never started to their places. If this fails, they become
+  /// available again when their visibility timeout expires.
   default CompletableFuture<Void> giveBack(List<TakenJob> jobs) {
     return CompletableFuture.allOf(
         jobs.stream()

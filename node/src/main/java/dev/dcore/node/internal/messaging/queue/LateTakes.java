@@ -31,7 +31,8 @@ record LateTakes(JobPort port, Scheduler scheduler) implements UndoableCommands.
     try {
       var take = (QueueCommand.Take) QueueMessages.COMMANDS.decode(command);
       var taken = (QueueAnswer.Taken) QueueMessages.ANSWERS.decode(result);
-      requeue(TakenJob.allOf(take.queue(), taken), Duration.ofNanos(take.nanos()));
+      List<TakenJob> jobs = TakenJob.allOf(take.queue(), taken);
+      requeue(jobs, Duration.ofNanos(take.nanos()));
     } catch (MalformedFrame e) {
       warn(e);
     }
