@@ -26,7 +26,7 @@ class QueueMutantsTest {
               STATE,
               "return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos + 1, 0));",
               "return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos * 2, 0));",
-              5),
+              7),
           new Mutant(
               "id-of-a-finished-job-is-forgotten",
               STATE,
