@@ -76,8 +76,6 @@
     <!-- What tests, benchmarks and the compiler use. -->
     <aeron.version>1.49.3</aeron.version>
     <curator.version>5.9.0</curator.version>
-    <!-- The last release whose open-source edition has the CP subsystem. -->
-    <hazelcast.version>5.4.0</hazelcast.version>
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.36.1</google-java-format.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -89,8 +87,6 @@
     <microraft.version>0.7</microraft.version>
     <nullaway.version>0.14.3</nullaway.version>
     <postgresql.version>42.7.13</postgresql.version>
-    <pekko.version>1.2.1</pekko.version>
-    <ratis.version>3.2.0</ratis.version>
     <snappy.version>1.1.10.7</snappy.version>
     <surefire.version>3.6.1</surefire.version>
 

@@ -9,8 +9,6 @@ updates:
         update-types: [patch]
     # The POMs say why these are held back. With update-types, security updates still arrive.
     ignore:
-      - dependency-name: com.hazelcast:*
-        update-types: ['version-update:semver-major', 'version-update:semver-minor', 'version-update:semver-patch']
       - dependency-name: io.grpc:*
         update-types: ['version-update:semver-major', 'version-update:semver-minor', 'version-update:semver-patch']
       - dependency-name: io.prometheus:*

@@ -35,44 +35,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- What messages are measured beside; the product brings it as well. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-buffer</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-base</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-common</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-unix-common</artifactId>
-      <scope>provided</scope>
-    </dependency>
-
-    <!-- What the log is measured beside. -->
+    <!-- SOFAJRaft's log. -->
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
@@ -112,12 +75,6 @@
       <version>${curator.version}</version>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>com.hazelcast</groupId>
-      <artifactId>hazelcast</artifactId>
-      <version>${hazelcast.version}</version>
-      <scope>provided</scope>
-    </dependency>
     <!-- One version for all: that of the product. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -129,24 +86,6 @@
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
       <version>${snappy.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -168,7 +107,6 @@
       </exclusions>
     </dependency>
 
-    <!-- It contains a newer Agrona than Pekko's, so it must come before Pekko. -->
     <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
@@ -182,41 +120,6 @@
       <artifactId>jnats</artifactId>
       <version>${jnats.version}</version>
       <scope>provided</scope>
-    </dependency>
-
-    <!-- What messages are measured beside, in processes of their own as well. -->
-    <dependency>
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups</artifactId>
-      <version>${jgroups.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-remote_2.13</artifactId>
-      <version>${pekko.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <!-- Its tests, which cannot be had everywhere. -->
-        <exclusion>
-          <groupId>org.apache.pekko</groupId>
-          <artifactId>pekko-actor-tests_2.13</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-
-    <!-- The peer of the replicated data types. -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-distributed-data_2.13</artifactId>
-      <version>${pekko.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>org.apache.pekko</groupId>
-          <artifactId>pekko-actor-tests_2.13</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
     <dependency>

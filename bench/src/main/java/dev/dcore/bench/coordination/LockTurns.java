@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// @param sessions the lock clients, which are assigned to the threads round-robin
 /// @param contended whether all threads want the same lock; otherwise each has its own
-record LockTurns(List<Locks> sessions, int threads, boolean contended) implements Turn {
+record LockTurns(List<Locks> sessions, int threads, boolean contended) {
   /// A pool that keeps its threads alive after a run. The benchmark reads their context switch
   /// counts afterwards, and Linux reports those only for live threads.
   private static final ExecutorService THREADS =
@@ -30,8 +30,7 @@ record LockTurns(List<Locks> sessions, int threads, boolean contended) implement
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().factory());
 
-  @Override
-  public KvMeasured run(Duration time) throws IOException, InterruptedException {
+  KvMeasured run(Duration time) throws IOException, InterruptedException {
     AtomicInteger started = new AtomicInteger();
     Set<String> held = ConcurrentHashMap.newKeySet();
     long startNanos = System.nanoTime();
@@ -51,7 +50,9 @@ record LockTurns(List<Locks> sessions, int threads, boolean contended) implement
                 now = end;
               } while (now - startNanos < time.toNanos());
             });
-    return Turn.measured(combined, startNanos);
+    long nanos = System.nanoTime() - startNanos;
+    return new KvMeasured(
+        combined.count(), 0, nanos, combined.quantile(0.5), combined.quantile(0.99), "");
   }
 
   private static void acquireAndRelease(Locks session, String name, Set<String> held)

@@ -8,54 +8,49 @@ import dev.dcore.bench.kv.KvMeasured;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
 import dev.dcore.bench.process.Dcore;
-import dev.dcore.bench.process.Release;
+import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the lock benchmark whose results are published in the documentation. Each run starts fresh
 /// processes: for each system, three servers and a remote client that is connected to their leader.
-final class PublishedLocks {
+public final class PublishedLocks {
   private static final Duration WARM_UP_MAX = Duration.ofMinutes(2);
+
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xms512m",
+          "-Xmx512m",
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow");
+
+  /// Added to a turn's timeout, to allow for startup and for unanswered operations.
+  private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(90);
 
   /// One load under which the systems are compared.
   ///
   /// @param warmCycles the minimum number of acquisitions during warm-up
-  private record Workload(String name, Load load, int warmCycles) {}
+  private record Workload(String name, int sessions, int threads, int warmCycles) {}
 
   /// The loads, in order. Later loads need less warm-up, because they share most code with the
   /// first.
   private static final List<Workload> WORKLOADS =
       List.of(
-          new Workload("locks, 16 threads", Load.LOCKS, 20_000),
-          new Workload("locks, 1 thread", Load.ONE_LOCK, 10_000),
-          new Workload("one lock, 2 clients", Load.RIVALS, 5_000));
+          new Workload("locks, 16 threads", 1, 16, 20_000),
+          new Workload("locks, 1 thread", 1, 1, 10_000),
+          new Workload("one lock, 2 clients", 2, 2, 5_000));
 
   private PublishedLocks() {}
 
-  static List<Row> besideCurator(Dcore dcore, Extent extent, Consumer<String> progress)
+  public static List<Row> rows(Dcore dcore, Extent extent, Consumer<String> progress)
       throws TestbedFailed, InterruptedException {
-    return rows(
-        List.of(
-            new Cluster("ours", Access.CLIENT, dcore),
-            new Cluster("Curator", Access.CURATOR, dcore)),
-        extent,
-        progress);
-  }
-
-  static List<Row> besideReleases(Dcore dcore, Extent extent, Consumer<String> progress)
-      throws TestbedFailed, InterruptedException {
-    List<Cluster> clusters = new ArrayList<>(List.of(new Cluster("ours", Access.CLIENT, dcore)));
-    for (Release release : Release.values()) {
-      clusters.add(new Cluster(release.title(), Access.CLIENT, dcore.released(release)));
-    }
-    return rows(clusters, extent, progress);
-  }
-
-  private static List<Row> rows(List<Cluster> clusters, Extent extent, Consumer<String> progress)
-      throws InterruptedException {
+    List<Cluster> clusters =
+        List.of(new Cluster(Access.CLIENT, dcore), new Cluster(Access.CURATOR, dcore));
     List<Row> rows = new ArrayList<>();
     try {
       Contest contest = new Contest(extent, progress);
@@ -64,7 +59,7 @@ final class PublishedLocks {
         rows.addAll(
             contest.rows(
                 load,
-                clusters.stream().map(each -> new ClusterContender(each, workload.load)).toList()));
+                clusters.stream().map(each -> new ClusterContender(each, workload)).toList()));
       }
       return rows;
     } finally {
@@ -74,55 +69,78 @@ final class PublishedLocks {
 
   /// The servers and the client of one system. They start on first use.
   private static final class Cluster {
-    private static final int NONE = -1;
-
-    private final String title;
+    private final Access access;
     private final Dcore dcore;
     private final KvSystem servers;
-    private final Program client;
+    private final String version;
+    private @Nullable Child client;
 
-    /// The index of the server that the client is connected to, or [#NONE] before it connects.
-    private int connectedServer = NONE;
+    /// The index of the server that the client is connected to.
+    private int connectedServer;
 
-    Cluster(String title, Access access, Dcore dcore) throws TestbedFailed {
-      this.title = title;
+    Cluster(Access access, Dcore dcore) throws TestbedFailed {
+      this.access = access;
       this.dcore = dcore;
       this.servers = new KvSystem(new KvPlace(dcore, access.servers()));
-      this.client = new Program(access);
+      this.version =
+          servers.version()
+              + (access == Access.CURATOR
+                  ? ", Curator " + dcore.versionOf("curator-framework")
+                  : "");
     }
 
     /// Connects the client to the leader. It restarts the client if the leader has changed, because
     /// calls through a follower are slower.
     void connect() throws TestbedFailed, InterruptedException {
-      if (connectedServer == NONE || connectedServer != servers.leader()) {
+      if (client != null && connectedServer == servers.leader()) {
+        return;
+      }
+      closeClient();
+      servers.start();
+      connectedServer = servers.leader();
+      List<String> arguments = new ArrayList<>(List.of(access.name()));
+      arguments.addAll(access.leaderAddress(servers));
+      String path =
+          dcore.classPath() + (access == Access.CLIENT ? "" : ":" + dcore.peersClassPath());
+      client =
+          Child.start(
+              "the client of " + access.title(),
+              dcore.jvm(JVM_OPTIONS, path, LockLoadMain.class.getName(), arguments),
+              dcore.scratch().resolve(access.name() + ".out"));
+    }
+
+    Child client() {
+      return Objects.requireNonNull(client);
+    }
+
+    private void closeClient() {
+      if (client != null) {
         client.close();
-        client.start(dcore, servers);
-        connectedServer = servers.leader();
       }
     }
 
     void close() {
-      client.close();
+      closeClient();
       servers.close();
     }
   }
 
   /// One system under one load.
-  private record ClusterContender(Cluster cluster, Load load) implements Contender {
+  private record ClusterContender(Cluster cluster, Workload load) implements Contender {
     @Override
     public String title() {
-      return cluster.title;
+      return cluster.access.title();
     }
 
     @Override
     public String version() {
-      return cluster.client.version();
+      return cluster.version;
     }
 
     @Override
-    public List<Long> pids() throws TestbedFailed {
+    public List<Long> pids() {
       List<Long> pids = new ArrayList<>(cluster.servers.pids());
-      pids.add(cluster.client.pid());
+      pids.add(cluster.client().pid());
       return pids;
     }
 
@@ -133,7 +151,8 @@ final class PublishedLocks {
 
     @Override
     public KvMeasured run(Duration time) throws TestbedFailed, InterruptedException {
-      return cluster.client.run(load, time, true);
+      String line = load.sessions + " " + load.threads + " " + time.toMillis();
+      return KvMeasured.parse(cluster.client().ask(line, time.plus(TIMEOUT_MARGIN)));
     }
   }
 }

@@ -1,8 +1,6 @@
-/// Benchmarks our locks, elections, watches and key-value operations against those of other
-/// systems. Start with [Coordination], then [Access].
+/// Compares our locks with Curator's. Start with [PublishedLocks].
 ///
-/// Invariant: this package never compares clients under different loads, nor reads with different
-/// guarantees.
+/// Invariant: this package never compares clients under different loads.
 @NullMarked
 package dev.dcore.bench.coordination;
 

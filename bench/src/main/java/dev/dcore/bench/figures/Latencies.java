@@ -5,16 +5,13 @@ import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// A histogram of latencies with a relative error of at most 1/64. [#add] is thread-safe.
 public final class Latencies {
   private static final int MANTISSA_BITS = 6;
   private static final int BUCKETS_PER_POWER = 1 << MANTISSA_BITS;
-  private static final double NANOS_PER_SECOND = 1e9;
 
   /// The work of one of several threads.
   @FunctionalInterface
@@ -24,25 +21,10 @@ public final class Latencies {
   }
 
   private final AtomicLongArray buckets = new AtomicLongArray(BUCKETS_PER_POWER * Long.SIZE);
-  private long elapsedNanos;
 
   /// Runs the work on this many threads concurrently, and returns their combined latencies.
   ///
   /// @throws IOException if any thread fails
-  public static Latencies together(int threads, Work work)
-      throws IOException, InterruptedException {
-    return together(Thread.ofPlatform().factory(), threads, work);
-  }
-
-  /// Like [#together(int, Work)], with threads from this factory.
-  public static Latencies together(ThreadFactory threadFactory, int threads, Work work)
-      throws IOException, InterruptedException {
-    try (ExecutorService executor = Executors.newThreadPerTaskExecutor(threadFactory)) {
-      return together(executor, threads, work);
-    }
-  }
-
-  /// Like [#together(int, Work)], on an executor that can run this many tasks concurrently.
   public static Latencies together(ExecutorService executor, int threads, Work work)
       throws IOException, InterruptedException {
     Latencies shared = new Latencies();
@@ -51,7 +33,6 @@ public final class Latencies {
           work.run(shared);
           return null;
         };
-    long startNanos = System.nanoTime();
     try {
       for (Future<Void> done : executor.invokeAll(Collections.nCopies(threads, task))) {
         done.get();
@@ -61,17 +42,11 @@ public final class Latencies {
       throw new IOException(
           cause instanceof IOException ? cause.getMessage() : cause.toString(), cause);
     }
-    shared.took(System.nanoTime() - startNanos);
     return shared;
   }
 
   public void add(long nanos) {
     buckets.incrementAndGet(bucket(Math.max(0, nanos)));
-  }
-
-  /// Sets the elapsed nanoseconds of the whole run, for [#perSecond].
-  public void took(long total) {
-    elapsedNanos = total;
   }
 
   public long count() {
@@ -80,10 +55,6 @@ public final class Latencies {
       total += buckets.get(i);
     }
     return total;
-  }
-
-  public double perSecond() {
-    return count() * NANOS_PER_SECOND / elapsedNanos;
   }
 
   /// Returns the upper bound of the quantile's bucket in nanoseconds, or 0 if there are no samples.

@@ -36,7 +36,7 @@ public final class Ratio {
         Samples.ratios(ours.taken(), theirs.taken())
             .withoutEmptyTurns()
             .withErrors(ours.error(), theirs.error());
-    return withMean(Row.of(figure, ratios, Statistic.GEOMETRIC_MEAN), ratios);
+    return withMean(Row.of(figure, ratios), ratios);
   }
 
   /// Whether the row is a paired ratio from [#row].
@@ -46,8 +46,8 @@ public final class Ratio {
 
   /// Marks the row as [#COLD], and removes its numbers.
   static Row cold(Row row) {
-    Row blank = row.with(COLD, true).with("runs", 0).with("met", false);
-    for (String field : List.of("value", "median", "min", "max", LOW, HIGH)) {
+    Row blank = row.with(COLD, true).with("runs", 0);
+    for (String field : List.of("value", "min", "max", LOW, HIGH)) {
       blank = blank.with(field, null);
     }
     return blank;

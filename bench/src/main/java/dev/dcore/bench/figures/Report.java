@@ -9,42 +9,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Saves a benchmark's results as Markdown and JSON. A benchmark consists of parts that can be run
-/// separately. The files are updated after each part, because a full run takes a long time. Each
-/// part records the commit that it measured.
+/// The file of saved results. It is rewritten after each part of the suite, because a full run
+/// takes a long time. Each part records the commit that it measured.
 public final class Report {
-  private static final Table ORIGINS = Table.of("command|commit|date|seconds|machine");
-
-  private final Benchmark benchmark;
-  private final Path directory;
+  private final Path file;
   private final Map<String, Object> parts;
 
-  private Report(Benchmark benchmark, Path directory, Map<String, Object> parts) {
-    this.benchmark = benchmark;
-    this.directory = directory;
+  private Report(Path file, Map<String, Object> parts) {
+    this.file = file;
     this.parts = parts;
   }
 
   /// Opens the report in this directory, keeping the parts that earlier runs saved.
-  public static Report in(Path directory, Benchmark benchmark) throws CommandFailed {
-    Path file = directory.resolve(benchmark.file() + ".json");
+  public static Report in(Path directory) throws CommandFailed {
+    Path file = directory.resolve("all-bench.json");
     try {
+      Files.createDirectories(directory);
       Map<String, Object> parts = new LinkedHashMap<>();
       if (Files.exists(file)) {
         parts.putAll(JSON.std.mapFrom(Files.readString(file)));
       }
-      return new Report(benchmark, directory, parts);
+      return new Report(file, parts);
     } catch (IOException e) {
-      throw new CommandFailed(file + " cannot be read as a benchmark report; delete it", e);
+      throw new CommandFailed(file + " cannot be opened as a benchmark report: " + e, e);
     }
   }
 
-  /// Replaces the results of one part, and rewrites the files.
+  /// Replaces the results of one part, and rewrites the file.
   ///
   /// @param seconds how long the part took
   /// @param commit the commit that was checked out before the run
@@ -52,7 +47,7 @@ public final class Report {
   public void put(String part, List<Row> rows, double seconds, String commit, String machine)
       throws CommandFailed {
     Map<String, Object> result = new LinkedHashMap<>();
-    result.put("command", "./dcore bench " + benchmark.name() + " --part " + part);
+    result.put("command", "./dcore bench all --part " + part);
     result.put("commit", commit);
     result.put("date", LocalDate.now(ZoneOffset.UTC).toString());
     result.put("seconds", Math.round(seconds));
@@ -60,45 +55,10 @@ public final class Report {
     result.put("hardware", Machine.hardware());
     result.put("rows", rows.stream().map(Row::fields).toList());
     parts.put(part, result);
-    String markdown = benchmark.head().isEmpty() ? "" : markdown();
-    write(directory, benchmark.file(), markdown, Output.prettyJson(parts) + "\n");
-  }
-
-  /// Writes the JSON file, and the Markdown file unless its text is empty.
-  public static void write(Path directory, String file, String markdown, String json)
-      throws CommandFailed {
     try {
-      Files.createDirectories(directory);
-      Files.writeString(directory.resolve(file + ".json"), json);
-      if (!markdown.isEmpty()) {
-        Files.writeString(directory.resolve(file + ".md"), markdown);
-      }
+      Files.writeString(file, Output.prettyJson(parts) + "\n");
     } catch (IOException e) {
-      throw new CommandFailed(
-          "the report cannot be written to " + directory + " (" + e.getMessage() + ")", e);
+      throw new CommandFailed(file + " cannot be written (" + e.getMessage() + ")", e);
     }
-  }
-
-  private String markdown() {
-    List<Map<?, ?>> origins = new ArrayList<>();
-    List<Map<?, ?>> rows = new ArrayList<>();
-    for (Benchmark.Part part : benchmark.parts()) {
-      if (parts.get(part.name()) instanceof Map<?, ?> result) {
-        Map<Object, Object> origin = new LinkedHashMap<>(result);
-        origin.computeIfPresent("command", (_, command) -> "`" + command + "`");
-        origin.computeIfPresent("commit", (_, commit) -> "`" + commit + "`");
-        origins.add(origin);
-        if (result.get("rows") instanceof List<?> partRows) {
-          partRows.forEach(row -> rows.add((Map<?, ?>) row));
-        }
-      }
-    }
-    return benchmark.head()
-        + "\n"
-        + benchmark.table().markdown(rows)
-        + "\n## Notes\n\n"
-        + benchmark.table().notes(rows)
-        + "\n## Runs\n\n"
-        + ORIGINS.markdown(origins);
   }
 }

@@ -88,7 +88,7 @@ public record Samples(List<Double> taken, @Nullable String error) {
   }
 
   /// Returns the values in ascending order.
-  public List<Double> sorted() {
+  private List<Double> sorted() {
     return taken.stream().sorted().toList();
   }
 
@@ -101,11 +101,11 @@ public record Samples(List<Double> taken, @Nullable String error) {
   }
 
   public double min() {
-    return quantile(0);
+    return sorted().getFirst();
   }
 
   public double max() {
-    return quantile(1);
+    return sorted().getLast();
   }
 
   /// Returns the median. For an even count, this is the mean of the two middle values.
@@ -119,10 +119,5 @@ public record Samples(List<Double> taken, @Nullable String error) {
 
   public double mean() {
     return taken.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
-  }
-
-  /// Returns a quantile by the nearest-rank method.
-  public double quantile(double fraction) {
-    return sorted().get(Math.max(0, (int) Math.ceil(fraction * count()) - 1));
   }
 }

@@ -69,7 +69,7 @@ final class Score {
   List<Row> rows() {
     List<Row> rows = new ArrayList<>(List.of(throughputRow()));
     for (Cost cost : COSTS) {
-      Figure figure = Figure.atMost(name(", " + cost.name), cost.unit, Figure.NONE);
+      Figure figure = new Figure(name(", " + cost.name), cost.unit);
       rows.add(Row.ofTurns(figure, samples(cost.value)));
     }
     // For the first load after startup, also report the throughput before the JVM is warm.
@@ -80,7 +80,7 @@ final class Score {
   }
 
   private Row throughputRow() {
-    Row row = Row.ofTurns(Figure.atLeast(name(""), load.unit(), Figure.NONE), rates());
+    Row row = Row.ofTurns(new Figure(name(""), load.unit()), rates());
     return turns.isEmpty()
         ? row
         : row.with("p50Micros", samples(it -> it.turn.p50Nanos() / 1e3).median())
@@ -95,18 +95,18 @@ final class Score {
     List<Double> rates =
         warmUpWindows.stream().limit(Contest.FIRST_WINDOWS).map(it -> it.turn.perSecond()).toList();
     Samples first = Samples.of(new Samples(rates).mean());
-    Figure share = Figure.atLeast(name(", first 30 s ÷ warm"), Ratio.UNIT, Figure.NONE);
+    Figure share = new Figure(name(", first 30 s ÷ warm"), Ratio.UNIT);
     return List.of(
-        Row.of(Figure.atLeast(name(", first 30 s"), load.unit(), Figure.NONE), first),
+        Row.of(new Figure(name(", first 30 s"), load.unit()), first),
         withholdIfCold(Ratio.row(share, first, Samples.of(rates().median()))));
   }
 
   List<Row> ratiosTo(Score peer) {
     String name = Ratio.name(peer.contender.title(), load.name());
     List<Row> rows = new ArrayList<>();
-    rows.add(Ratio.row(Figure.atLeast(name, Ratio.UNIT, Figure.NONE), rates(), peer.rates()));
+    rows.add(Ratio.row(new Figure(name, Ratio.UNIT), rates(), peer.rates()));
     for (Cost cost : COSTS) {
-      Figure figure = Figure.atMost(name + ", " + cost.name, Ratio.UNIT, Figure.NONE);
+      Figure figure = new Figure(name + ", " + cost.name, Ratio.UNIT);
       rows.add(Ratio.row(figure, samples(cost.value), peer.samples(cost.value)));
     }
     return rows.stream().map(this::withholdIfCold).map(peer::withholdIfCold).toList();

@@ -28,7 +28,7 @@ public final class Starts {
     for (int start = 0; start < starts.size(); start++) {
       List<Row> rows = starts.get(start);
       rows.forEach(row -> byFigure.computeIfAbsent(row.figure(), _ -> new ArrayList<>()).add(row));
-      Figure failure = Figure.atLeast("start " + (start + 1), "-", Figure.NONE);
+      Figure failure = new Figure("start " + (start + 1), "-");
       rows.stream()
           .map(Row::error)
           .filter(Objects::nonNull)

@@ -1,7 +1,7 @@
 /// Measurement, statistics and reports that all benchmarks share. A "figure" is a measured
 /// quantity, and a [Row] holds its result. Start with [Row].
 ///
-/// Invariant: a result that has an error never counts as meeting its performance target.
+/// Invariant: a row has a value or an error.
 @NullMarked
 package dev.dcore.bench.figures;
 

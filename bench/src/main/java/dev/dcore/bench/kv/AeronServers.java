@@ -19,7 +19,6 @@ final class AeronServers implements KvServers {
 
   private final KvPlace place;
   private final List<String> endpoints;
-  private final FileSyncs syncs = new FileSyncs();
 
   /// A directory on tmpfs for the media drivers' shared-memory buffers.
   private final Scratch memory;
@@ -64,11 +63,6 @@ final class AeronServers implements KvServers {
   @Override
   public Role role(int node, Child server) throws TestbedFailed, InterruptedException {
     return Role.of(server.ask("leader", REQUEST_TIMEOUT).equals("true"));
-  }
-
-  @Override
-  public long syncs(int node, Child server) throws TestbedFailed {
-    return syncs.count(server.pid(), place.dcore().java(), place.home());
   }
 
   /// Tells the server to stop busy polling while another system is measured, or to resume it.

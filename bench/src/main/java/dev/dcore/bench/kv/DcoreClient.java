@@ -5,7 +5,6 @@ import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.RateLimiter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,11 +52,6 @@ public final class DcoreClient implements KvClient {
   @Override
   public CompletableFuture<byte[]> get(String key) {
     return keyValues.get(bytes(key)).thenApply(found -> found.map(KvItem::value).orElse(NOTHING));
-  }
-
-  @Override
-  public RateLimiter limiter() {
-    return node.rateLimiter("bench", PermitLoad.LIMIT, PermitLoad.LIMIT);
   }
 
   @Override

@@ -1,39 +1,29 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /// Accesses our job queue through a remote client, with the workers that [JobQueue#work] starts.
 final class DcoreQueue implements QueueClient {
-  private static final int KEYS = 1_000;
 
-  private final boolean keyed;
   private final DcoreClient client;
   private final JobQueue<byte[]> queue;
 
   /// Connects to an agent (a dcore server process).
   ///
   /// @param agent the agent's data directory
-  /// @param keyed whether each job gets a random key, so that some jobs are held back
-  DcoreQueue(Path agent, boolean keyed) throws IOException {
-    this.keyed = keyed;
+  DcoreQueue(Path agent) throws IOException {
     this.client = DcoreClient.connect(agent);
-    this.queue = client.queue(keyed ? "keyed" : "jobs", byte[].class);
+    this.queue = client.queue("jobs", byte[].class);
   }
 
   @Override
   public CompletableFuture<?> put(byte[] job) {
-    if (!keyed) {
-      return queue.put(job);
-    }
-    String key = "customer-" + ThreadLocalRandom.current().nextInt(KEYS);
-    return queue.put(job, JobOptions.DEFAULT.withKey(key));
+    return queue.put(job);
   }
 
   /// Starts workers that pass each job to `handler`. They retry after errors, so `onFailure` is

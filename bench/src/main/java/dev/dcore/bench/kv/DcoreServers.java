@@ -16,7 +16,6 @@ final class DcoreServers implements KvServers {
   private final KvPlace place;
   private final List<Agent> agents;
   private final List<String> voters = new ArrayList<>();
-  private final FileSyncs syncs = new FileSyncs();
   private int clients;
 
   DcoreServers(KvPlace place) throws TestbedFailed {
@@ -37,20 +36,13 @@ final class DcoreServers implements KvServers {
     Agent agent = agents.get(node);
     List<String> others =
         agents.stream().filter(each -> !each.equals(agent)).map(Agent::address).toList();
-    List<String> command = new ArrayList<>(agent.command(others, voters));
-    place.applications().forEach(each -> command.addAll(List.of("--app", each.toString())));
-    return command;
+    return agent.command(others, voters);
   }
 
   @Override
   public Role role(int node, Child server) throws TestbedFailed {
     GroupStatus group = agents.get(node).group();
     return group.leader() == null ? Role.NONE : Role.of(group.leads());
-  }
-
-  @Override
-  public long syncs(int node, Child server) throws TestbedFailed {
-    return syncs.count(server.pid(), place.dcore().java(), place.home());
   }
 
   /// Returns what a client needs to connect to the given nodes: a new data directory, the servers'

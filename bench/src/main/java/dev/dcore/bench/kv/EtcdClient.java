@@ -5,7 +5,6 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.options.WatchOption;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -76,25 +75,6 @@ final class EtcdClient implements KvClient {
                     .map(KeyValue::getValue)
                     .map(ByteSequence::getBytes)
                     .orElse(new byte[0]));
-  }
-
-  /// jetcd opens a gRPC stream for each watch.
-  @Override
-  public CompletableFuture<?> watch(String prefix, Runnable onEvent) {
-    CompletableFuture<?> confirmed = new CompletableFuture<>();
-    WatchOption option = WatchOption.builder().isPrefix(true).withCreateNotify(true).build();
-    var _ =
-        client
-            .getWatchClient()
-            .watch(
-                bytes(prefix),
-                option,
-                response -> {
-                  confirmed.complete(null);
-                  response.getEvents().forEach(_ -> onEvent.run());
-                },
-                confirmed::completeExceptionally);
-    return confirmed;
   }
 
   @Override

@@ -86,15 +86,6 @@ final class EtcdServers implements KvServers {
   }
 
   @Override
-  public long syncs(int node, Child server) throws TestbedFailed {
-    String metrics = metrics(node);
-    return (long)
-        (metric(metrics, "etcd_disk_wal_fsync_duration_seconds_count")
-            // Each commit of bbolt syncs twice.
-            + 2 * metric(metrics, "etcd_disk_backend_commit_duration_seconds_count"));
-  }
-
-  @Override
   public List<String> connectionDetails(List<Integer> nodes) {
     return endpoints.connectionDetails(nodes);
   }

@@ -15,7 +15,6 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
-import com.alipay.sofa.jraft.util.Describer;
 import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.io.Serializable;
@@ -24,23 +23,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The main class of a SOFAJRaft node with default settings. The node syncs its RocksDB log before
-/// it acknowledges an entry, and serves clients over SOFAJRaft's RPC. The benchmark queries the
-/// process with these commands:
-///
-/// ```
-/// leader    returns whether this node is the leader
-/// syncs     returns how many times RocksDB has synced its log
-/// ```
+/// it acknowledges an entry, and serves clients over SOFAJRaft's RPC. It answers each line of input
+/// with whether it is the leader.
 public final class JraftServer {
   static final String GROUP = "kv";
   static final String PUT = "put";
   static final String GET = "get";
-
-  private static final Pattern SYNCED = Pattern.compile("rocksdb\\.wal\\.synced COUNT : (\\d+)");
 
   private JraftServer() {}
 
@@ -91,33 +81,7 @@ public final class JraftServer {
     RaftGroupService service = new RaftGroupService(GROUP, self, options, rpc);
     rpc.registerProcessor(new Requests(machine, service));
     Node node = service.start();
-    Child.serve(
-        line ->
-            switch (line) {
-              case "leader" -> String.valueOf(node.isLeader());
-              case "syncs" -> syncs(node);
-              default -> "error: unknown request " + line;
-            });
-  }
-
-  private static String syncs(Node node) {
-    StringBuilder description = new StringBuilder();
-    node.describe(
-        new Describer.Printer() {
-          @Override
-          public Describer.Printer print(Object x) {
-            description.append(x);
-            return this;
-          }
-
-          @Override
-          public Describer.Printer println(Object x) {
-            description.append(x).append('\n');
-            return this;
-          }
-        });
-    Matcher synced = SYNCED.matcher(description);
-    return synced.find() ? synced.group(1) : "error: RocksDB did not report its syncs";
+    Child.serve(_ -> String.valueOf(node.isLeader()));
   }
 
   private static final class Machine extends StateMachineAdapter {

@@ -1,6 +1,5 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.node.RateLimiter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,21 +14,9 @@ public interface KvClient extends AutoCloseable {
   /// exist, the result is an empty array.
   CompletableFuture<byte[]> get(String key);
 
-  /// Watches the keys with this prefix until the client is closed. Only etcd's client supports it.
-  ///
-  /// @return a future that completes when the store has confirmed the watch
-  default CompletableFuture<?> watch(String prefix, Runnable onEvent) {
-    throw new UnsupportedOperationException("this client does not support watches");
-  }
-
   /// Gives all later calls a deadline, which the server is told. Only etcd's client supports it.
   default void setTimeout(Duration timeout) {
     throw new UnsupportedOperationException("this client does not support deadlines");
-  }
-
-  /// Returns the rate limiter of [PermitLoad]. Only our own clients have one.
-  default RateLimiter limiter() {
-    throw new UnsupportedOperationException("this client has no rate limiter");
   }
 
   @Override

@@ -12,14 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A closed-loop load generator, which keeps a fixed number of operations in flight. The thread
-/// that completes one operation starts the next, so the generator needs no threads of its own. Only
-/// [#paced] is an open loop.
+/// that completes one operation starts the next, so the generator needs no threads of its own.
 public final class KvLoad {
   /// How long to wait for operations still in flight at the deadline, before counting them as
   /// errors. This is longer than every client's own timeout.
@@ -29,6 +27,8 @@ public final class KvLoad {
   /// in a busy loop.
   private static final Executor AFTER_ERROR =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+
+  private static final int FILL_OUTSTANDING = 64;
 
   /// The operation on a key.
   public enum Kind {
@@ -43,7 +43,6 @@ public final class KvLoad {
   private final KvClient client;
   private final KvRecords records;
   private final Kind kind;
-  private final int valueBytes;
   private final long runStartNanos = System.nanoTime();
   private final long deadlineNanos;
   private final Latencies latencies = new Latencies();
@@ -51,12 +50,11 @@ public final class KvLoad {
   private final AtomicLong errors = new AtomicLong();
   private final AtomicReference<String> firstError = new AtomicReference<>("");
 
-  private KvLoad(KvClient client, KvRecords records, Kind kind, int valueBytes, long nanos) {
+  private KvLoad(KvClient client, KvRecords records, Kind kind, long nanos) {
     this.deadlineNanos = runStartNanos + nanos;
     this.client = client;
     this.records = records;
     this.kind = kind;
-    this.valueBytes = valueBytes;
   }
 
   /// Reads or writes random keys for the given time.
@@ -65,14 +63,7 @@ public final class KvLoad {
   public static KvMeasured run(
       KvClient client, KvRecords records, Kind kind, int outstanding, long nanos)
       throws InterruptedException {
-    return run(client, records, kind, outstanding, KvRecords.VALUE_BYTES, nanos);
-  }
-
-  /// Reads or writes random keys for the given time, writing values of `valueBytes` bytes.
-  public static KvMeasured run(
-      KvClient client, KvRecords records, Kind kind, int outstanding, int valueBytes, long nanos)
-      throws InterruptedException {
-    KvLoad load = new KvLoad(client, records, kind, valueBytes, nanos);
+    KvLoad load = new KvLoad(client, records, kind, nanos);
     SplittableRandom keys = new SplittableRandom(load.runStartNanos);
     load.loop(
         outstanding,
@@ -98,55 +89,20 @@ public final class KvLoad {
     return load.result();
   }
 
-  /// Runs an open loop: writes start at a fixed rate, whether or not earlier ones have ended.
-  /// Latency is measured from each write's scheduled start, so a stall shows in every write that it
-  /// delays.
-  static KvMeasured paced(KvClient client, KvRecords records, int perSecond, long nanos)
-      throws InterruptedException {
-    KvLoad load = new KvLoad(client, records, Kind.WRITE, KvRecords.VALUE_BYTES, nanos);
-    SplittableRandom random = new SplittableRandom(load.runStartNanos);
-    long periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
-    int writes = Math.toIntExact(nanos / periodNanos);
-    CountDownLatch running = new CountDownLatch(writes);
-    long first = System.nanoTime();
-    for (int i = 0; i < writes; i++) {
-      long due = first + i * periodNanos;
-      for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-        LockSupport.parkNanos(left);
-      }
-      var _ =
-          load.begin(records.key(random.nextInt(KvRecords.KEYS)), random)
-              .whenComplete(
-                  (_, failure) -> {
-                    load.recordCompletion(due, failure);
-                    running.countDown();
-                  });
-    }
-    load.await(running, 0);
-    return load.result();
-  }
-
-  /// Makes a fixed number of writes, cycling through the keys in order.
+  /// Writes each of the first `keys` keys once.
   ///
   /// @param limitNanos the deadline for all writes
-  public static KvMeasured fill(
-      KvClient client,
-      KvRecords records,
-      int outstanding,
-      int writes,
-      int keys,
-      int valueBytes,
-      long limitNanos)
+  static KvMeasured fill(KvClient client, KvRecords records, int keys, long limitNanos)
       throws InterruptedException {
-    KvLoad load = new KvLoad(client, records, Kind.WRITE, valueBytes, limitNanos);
+    KvLoad load = new KvLoad(client, records, Kind.WRITE, limitNanos);
     AtomicInteger next = new AtomicInteger();
     load.loop(
-        outstanding,
+        FILL_OUTSTANDING,
         limitNanos,
         () ->
             () -> {
               int number = next.getAndIncrement();
-              return number < writes ? number % keys : -1;
+              return number < keys ? number : -1;
             });
     return load.result();
   }
@@ -161,10 +117,6 @@ public final class KvLoad {
     for (int i = 0; i < outstanding; i++) {
       new Slot(keys.get(), running, runStartNanos + i).runNext();
     }
-    await(running, nanos);
-  }
-
-  private void await(CountDownLatch running, long nanos) throws InterruptedException {
     if (!running.await(nanos + STRAGGLERS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
       recordErrors(running.getCount(), "no answer for " + STRAGGLERS_MAX.toSeconds() + " s");
     }
@@ -180,14 +132,13 @@ public final class KvLoad {
         System.nanoTime() - runStartNanos,
         latencies.quantile(0.5),
         latencies.quantile(0.99),
-        latencies.quantile(1),
         firstError.get());
   }
 
   private CompletableFuture<?> begin(String key, SplittableRandom random) {
     try {
       return switch (kind) {
-        case WRITE -> client.put(key, records.value(key, valueBytes, random));
+        case WRITE -> client.put(key, records.value(key, KvRecords.VALUE_BYTES, random));
         case READ -> client.get(key).thenCompose(value -> verifyValue(key, value));
       };
     } catch (RuntimeException e) {

@@ -4,31 +4,26 @@ import dev.dcore.testbed.process.Child;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The main class of the process that generates load on a store. Each store's client gets its own
 /// JVM, so that one client's JIT profile cannot slow down another. The process answers each command
 /// from [KvLoader] with one line, and exits when its input is closed.
 ///
 /// ```
-/// fill IN_FLIGHT WRITES KEYS BYTES  writes the keys in order
+/// fill KEYS                         writes the keys in order
 /// write IN_FLIGHT MILLIS            writes random keys
 /// read IN_FLIGHT MILLIS             reads random keys
-/// paced PER_SECOND MILLIS           writes random keys at a fixed rate
-/// watched WATCHERS MILLIS           writes one key at a time, and waits for all watchers
-/// permits CALLERS MILLIS            takes permits of a rate limiter
 /// failover                          starts writing in the background, to measure a failover
 /// timeout MILLIS                    gives all later calls a deadline
 /// flood CAPACITY SECONDS            runs a [Flood]
 /// killed NANOS                      returns how long writes took to resume after a kill at NANOS
 /// ```
 public final class KvLoadMain {
-  private static final Duration FILL_MAX = Duration.ofMinutes(38);
+  private static final Duration FILL_MAX = Duration.ofMinutes(4);
 
   private final KvClient client;
   private final KvRecords records = new KvRecords();
   private final Failover failover;
-  private @Nullable WatchedWrites watched;
 
   private KvLoadMain(KvClient client) {
     this.client = client;
@@ -48,15 +43,7 @@ public final class KvLoadMain {
   private String answer(String[] words) throws InterruptedException {
     return switch (words[0]) {
       case "fill" ->
-          KvLoad.fill(
-                  client,
-                  records,
-                  Integer.parseInt(words[1]),
-                  Integer.parseInt(words[2]),
-                  Integer.parseInt(words[3]),
-                  Integer.parseInt(words[4]),
-                  FILL_MAX.toNanos())
-              .line();
+          KvLoad.fill(client, records, Integer.parseInt(words[1]), FILL_MAX.toNanos()).line();
       case "write", "read" ->
           KvLoad.run(
                   client,
@@ -65,21 +52,6 @@ public final class KvLoadMain {
                   Integer.parseInt(words[1]),
                   Duration.ofMillis(Long.parseLong(words[2])).toNanos())
               .line();
-      case "paced" -> {
-        long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
-        yield KvLoad.paced(client, records, Integer.parseInt(words[1]), nanos).line();
-      }
-      case "watched" -> {
-        if (watched == null) {
-          watched = new WatchedWrites(client, Integer.parseInt(words[1]));
-        }
-        long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
-        yield KvLoad.run(watched, records, KvLoad.Kind.WRITE, 1, nanos).line();
-      }
-      case "permits" -> {
-        long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
-        yield PermitLoad.run(client.limiter(), Integer.parseInt(words[1]), nanos).line();
-      }
       case "timeout" -> {
         client.setTimeout(Duration.ofMillis(Long.parseLong(words[1])));
         yield "set";

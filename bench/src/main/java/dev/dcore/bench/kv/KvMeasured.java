@@ -10,16 +10,9 @@ import java.util.stream.Stream;
 /// @param errors the number that failed or were never answered
 /// @param nanos the time until the last operation ended
 /// @param p50Nanos the median latency
-/// @param longestNanos the maximum latency
 /// @param firstError the first error's message, or empty
 public record KvMeasured(
-    long operations,
-    long errors,
-    long nanos,
-    long p50Nanos,
-    long p99Nanos,
-    long longestNanos,
-    String firstError)
+    long operations, long errors, long nanos, long p50Nanos, long p99Nanos, String firstError)
     implements Contender.Turn {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -37,15 +30,13 @@ public record KvMeasured(
 
   /// Encodes the result as the line that the load process prints.
   public String line() {
-    String numbers =
-        "%d %d %d %d %d %d".formatted(operations, errors, nanos, p50Nanos, p99Nanos, longestNanos);
+    String numbers = "%d %d %d %d %d".formatted(operations, errors, nanos, p50Nanos, p99Nanos);
     return numbers + " " + firstError.replace('\n', ' ');
   }
 
   public static KvMeasured parse(String line) {
-    String[] words = line.split(" ", 7);
-    long[] numbers = Stream.of(words).limit(6).mapToLong(Long::parseLong).toArray();
-    return new KvMeasured(
-        numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], words[6]);
+    String[] words = line.split(" ", 6);
+    long[] numbers = Stream.of(words).limit(5).mapToLong(Long::parseLong).toArray();
+    return new KvMeasured(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], words[5]);
   }
 }

@@ -48,7 +48,7 @@ final class KvOverload {
 
   static List<Row> rows(KvContender store, Extent extent) throws InterruptedException {
     KvOverload overload = new KvOverload(store, extent);
-    store.take("overload", overload::measure);
+    store.run(overload::measure);
     if (store.error() != null) {
       overload.add("successes", "%", Samples.NONE.withErrors(store.error()));
     }
@@ -119,6 +119,6 @@ final class KvOverload {
 
   private void add(String what, String unit, Samples samples) {
     String name = "jetcd, overload, " + what + ": " + store.title();
-    rows.add(Row.of(Figure.atLeast(name, unit, Figure.NONE), samples));
+    rows.add(Row.of(new Figure(name, unit), samples));
   }
 }

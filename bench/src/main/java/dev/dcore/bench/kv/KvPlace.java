@@ -11,8 +11,7 @@ import java.util.List;
 /// Provides the directories and JVM command lines for one benchmarked store and its load generator.
 ///
 /// @param dcore locates the dcore build under test, and the scratch directory for all data
-/// @param applications the applications to load into the dcore agents
-public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
+public record KvPlace(Dcore dcore, KvKind kind) {
   static final String HOST = "127.0.0.1";
 
   /// The JVM flags for other systems' servers and for the load process. The heap is typical of a
@@ -30,10 +29,6 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
           "--add-opens=java.base/java.lang=ALL-UNNAMED",
           "--add-opens=java.base/java.util=ALL-UNNAMED");
 
-  public KvPlace(Dcore dcore, KvKind kind) {
-    this(dcore, kind, List.of());
-  }
-
   /// Returns the command that runs a main class with this store's libraries.
   List<String> jvmCommand(String main, List<String> arguments) throws TestbedFailed {
     return dcore.jvm(JVM, classPath(), main, arguments);
@@ -47,10 +42,7 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
   }
 
   private String classPath() throws TestbedFailed {
-    if (kind == KvKind.DCORE) {
-      return dcore.classPath();
-    }
-    return kind == KvKind.AERON ? dcore.aeronClassPath() : dcore.peersClassPath();
+    return kind == KvKind.DCORE ? dcore.classPath() : dcore.peersClassPath();
   }
 
   /// The directory that holds all of the store's data.

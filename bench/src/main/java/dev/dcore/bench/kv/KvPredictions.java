@@ -29,13 +29,11 @@ import java.util.stream.IntStream;
 /// A *placement* assigns the three nodes to geographic regions. The first placement is used to
 /// calibrate how long a message and a disk sync take in the simulator. The simulator then predicts
 /// the latencies of the other placements.
-final class KvPredictions {
+public final class KvPredictions {
   /// In each placement, the leader is in the first region. Calibration uses the placement with the
   /// lowest network delays, because high delays would mask the message and sync times.
   private static final List<String> PLACEMENTS =
       List.of("virginia,ohio,canada", "virginia,ireland,tokyo", "california,oregon,frankfurt");
-
-  private static final double ERROR_PERCENT_MAX = 15;
 
   /// How often each placement is measured. Every round measures all placements, so that a temporary
   /// slowdown of the machine affects them all.
@@ -61,7 +59,7 @@ final class KvPredictions {
 
   private KvPredictions() {}
 
-  static List<Row> rows(Dcore dcore, Consumer<String> progress) throws InterruptedException {
+  public static List<Row> rows(Dcore dcore, Consumer<String> progress) throws InterruptedException {
     Map<PlacedWorkload, List<Double>> real = new LinkedHashMap<>();
     List<Regions> placements = PLACEMENTS.stream().map(DelayedAgents::links).toList();
     try (Namespace namespace = Namespace.make();
@@ -171,6 +169,6 @@ final class KvPredictions {
   }
 
   private static Figure figure(String name) {
-    return Figure.atMost(name, "%", ERROR_PERCENT_MAX);
+    return new Figure(name, "%");
   }
 }

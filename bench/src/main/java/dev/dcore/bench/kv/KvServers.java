@@ -28,10 +28,6 @@ interface KvServers {
     }
   }
 
-  default int count() {
-    return KvSystem.NODES;
-  }
-
   /// The names, versions and relevant settings of the store and its client.
   String version() throws TestbedFailed;
 
@@ -39,11 +35,6 @@ interface KvServers {
   List<String> command(int node) throws TestbedFailed;
 
   Role role(int node, Child server) throws TestbedFailed, InterruptedException;
-
-  /// Returns a server's cumulative count of file syncs. Counting may begin with the first call.
-  default long syncs(int node, Child server) throws TestbedFailed, InterruptedException {
-    throw new TestbedFailed("the syncs of " + version() + " are not counted");
-  }
 
   /// Tells a server that polls in a busy loop to stop using the CPU while another system is
   /// measured. If `idle` is false, tells it to resume.

@@ -2,7 +2,6 @@ package dev.dcore.bench.kv;
 
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.process.Child;
-import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,13 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Runs the server processes of a store or queue on this host, with their default settings. A
-/// replicated system gets three servers. Not thread-safe.
+/// Runs the three servers of a store or queue on this host, with their default settings. Not
+/// thread-safe.
 public final class KvSystem implements AutoCloseable {
   static final int NODES = 3;
-
-  /// How long it can take for a file sync to appear in a server's sync counter.
-  static final Duration SYNC_COUNTER_LAG = Duration.ofMillis(2_500);
 
   /// How long to wait for a leader. This is several times the election timeout of most systems.
   private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
@@ -28,20 +24,12 @@ public final class KvSystem implements AutoCloseable {
   private final KvServers servers;
 
   private final List<Integer> allNodes;
-  private final List<String> options;
   private final Map<Integer, Child> running = new TreeMap<>();
 
   public KvSystem(KvPlace place) throws TestbedFailed {
-    this(place, List.of());
-  }
-
-  /// @param options extra command-line options for each server
-  KvSystem(KvPlace place, List<String> options) throws TestbedFailed {
     this.place = place;
-    this.options = options;
-
     this.servers = place.kind().servers(place);
-    this.allNodes = IntStream.range(0, servers.count()).boxed().toList();
+    this.allNodes = IntStream.range(0, NODES).boxed().toList();
   }
 
   KvPlace place() {
@@ -60,9 +48,7 @@ public final class KvSystem implements AutoCloseable {
       if (!running.containsKey(node)) {
         String name = place.kind().title() + " n" + node;
         Path log = place.home().resolve("n" + node + ".out");
-        List<String> command = new ArrayList<>(servers.command(node));
-        command.addAll(options);
-        running.put(node, Child.start(name, command, log));
+        running.put(node, Child.start(name, servers.command(node), log));
       }
     }
     Child.await(
@@ -134,40 +120,7 @@ public final class KvSystem implements AutoCloseable {
     return running.values().stream().map(Child::pid).toList();
   }
 
-  /// Processor time of all servers since their start.
-  double cpuSeconds() throws TestbedFailed {
-    double sum = 0;
-    for (Child server : running.values()) {
-      sum += Machine.cpuSeconds(server.pid());
-    }
-    return sum;
-  }
-
-  /// The largest resident set size among the servers.
-  double residentMib() throws TestbedFailed {
-    double max = 0;
-    for (Child server : running.values()) {
-      max = Math.max(max, Machine.residentMib(server.pid()));
-    }
-    return max;
-  }
-
-  /// Returns how many file syncs each server has made ([KvServers#syncs]). The counts may lag by
-  /// [#SYNC_COUNTER_LAG].
-  List<Long> syncs() throws TestbedFailed, InterruptedException {
-    List<Long> syncs = new ArrayList<>();
-    for (int node : allNodes) {
-      syncs.add(servers.syncs(node, running(node)));
-    }
-    return syncs;
-  }
-
   /// Starts a load process that is connected to the leader.
-  public KvLoader loader() throws TestbedFailed, InterruptedException {
-    return loader(place.kind());
-  }
-
-  /// Starts a load process like [#loader()], but with the given kind of client.
   ///
   /// @param kind either this system's own kind, or one of our remote clients. A remote client is
   ///   given the leader's data directory, from which it reads the leader's address

@@ -3,8 +3,6 @@ package dev.dcore.bench.kv;
 import dev.dcore.bench.figures.Contest;
 import dev.dcore.bench.figures.Contest.Load;
 import dev.dcore.bench.figures.Extent;
-import dev.dcore.bench.figures.Figure;
-import dev.dcore.bench.figures.Ratio;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.kv.KvContender.Work;
 import java.time.Duration;
@@ -39,23 +37,11 @@ final class PublishedRaces {
   private static final Load TLS_WRITES =
       new Load("jetcd with TLS, " + WRITES.name(), RATE, 50_000, LONG_WARM_UP);
   private static final Load JETCD_READS = new Load(jetcd(READS), RATE, 50_000, SHORT_WARM_UP);
-  private static final Load JETCD_ONE_WRITE =
-      new Load(jetcd(ONE_WRITE), RATE, 20_000, LONG_WARM_UP);
-  private static final Load JETCD_ONE_READ =
-      new Load("jetcd, reads, 1 in flight", RATE, 20_000, SHORT_WARM_UP);
   private static final Load JOBS =
       new Load("jobs, " + JobLoad.WORKERS + " workers", "jobs/s", 50_000, LONG_WARM_UP);
 
-  /// Both of its contenders use the same agents, so each needs a shorter warm-up.
-  private static final Load KEYED_JOBS =
-      new Load("keyed and plain " + JOBS.name(), JOBS.unit(), 50_000, Duration.ofSeconds(50));
-
   /// The length of an extra write warm-up for ZooKeeper, which does not take part in [#WRITES].
   private static final Duration CATCH_UP = Duration.ofSeconds(15);
-
-  private static final int WATCHERS = 1_000;
-  private static final int WATCHED_ROUNDS = 5;
-  private static final Duration WATCHED_TURN = Duration.ofSeconds(2);
 
   private final List<KvContender> contenders;
   private final Extent extent;
@@ -88,8 +74,7 @@ final class PublishedRaces {
     findByTitle(jraft).forEach(KvContender::close);
 
     for (KvContender contender : findByTitle(zooKeeper)) {
-      contender.warmUp(
-          loader -> loader.write(MANY_IN_FLIGHT, extent.time(CATCH_UP)), Long.MAX_VALUE, 1);
+      contender.run(loader -> loader.write(MANY_IN_FLIGHT, extent.time(CATCH_UP)));
     }
     compare(ONE_WRITE, writes(1), findByTitle(ours, zooKeeper));
     return rows;
@@ -107,58 +92,9 @@ final class PublishedRaces {
     return rows;
   }
 
-  List<Row> writesOnly() throws InterruptedException {
-    compare(WRITES, writes(MANY_IN_FLIGHT), contenders);
-    compare(ONE_WRITE, writes(1), contenders);
-    return rows;
-  }
-
   List<Row> queues() throws InterruptedException {
     compare(JOBS, writes(MANY_IN_FLIGHT), contenders);
     return rows;
-  }
-
-  /// Runs the loads of [#etcdApi] and several more, and sets a target for each ratio of our result
-  /// to etcd's. The contenders must match [#ETCD_KINDS]: our etcd-compatible server first, then
-  /// etcd.
-  List<Row> etcdApiWithTargets() throws InterruptedException {
-    var _ = etcdApi();
-    compare(JETCD_ONE_WRITE, writes(1), contenders);
-    compare(JETCD_ONE_READ, reads(1), contenders);
-    List.of(JETCD_WRITES, JETCD_READS).forEach(load -> setTarget(load, 2));
-    List.of(JETCD_ONE_WRITE, JETCD_ONE_READ).forEach(load -> setTarget(load, 1));
-
-    // Measure watches last, because the watchers stay registered and would slow down other loads.
-    String name = "jetcd, a write reaches " + WATCHERS + " watchers";
-    progress.accept(name);
-    KvContender.Turn turn = loader -> loader.writeWatched(WATCHERS, WATCHED_TURN);
-    KvContender.runRounds(contenders, name, KvContender.WARM_TURNS_MAX, WATCHED_ROUNDS, turn);
-    contenders.forEach(each -> rows.add(KvRows.latency(each, name)));
-    Figure p50 = Figure.atMost("p50 ÷ etcd: " + name, Ratio.UNIT, 1);
-    rows.add(
-        KvRows.ratio(p50, contenders.getFirst(), contenders.getLast(), name, KvMeasured::p50Nanos));
-    return rows;
-  }
-
-  List<Row> queuesWithTargets() throws InterruptedException {
-    var _ = queues();
-    setTarget(JOBS, 1);
-    return rows;
-  }
-
-  /// Compares jobs that have keys, which are the first contender's, with plain jobs.
-  List<Row> jobKeysWithTargets() throws InterruptedException {
-    compare(KEYED_JOBS, writes(MANY_IN_FLIGHT), contenders);
-    setTarget(KEYED_JOBS, 0.8);
-    return rows;
-  }
-
-  /// Sets the target for the ratio of our throughput to each peer's.
-  private void setTarget(Load load, double target) {
-    for (KvContender peer : contenders) {
-      Figure ratio = Figure.atLeast(Ratio.name(peer.title(), load.name()), Ratio.UNIT, target);
-      rows.replaceAll(row -> row.figure().equals(ratio.name()) ? row.withTargetOf(ratio) : row);
-    }
   }
 
   private static String jetcd(Load load) {
@@ -180,7 +116,7 @@ final class PublishedRaces {
   /// Writes every key once, because the random writes may have missed keys that reads will ask for.
   private static void fill(List<KvContender> stores) throws InterruptedException {
     for (KvContender each : stores) {
-      each.warmUp(loader -> loader.preload(KvRecords.KEYS), Long.MAX_VALUE, 1);
+      each.run(loader -> loader.preload(KvRecords.KEYS));
     }
   }
 

@@ -2,7 +2,6 @@ package dev.dcore.bench.kv;
 
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.node.KeyValues;
-import dev.dcore.node.RateLimiter;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,11 +18,7 @@ final class RemoteClient implements KvClient {
 
   /// @param agent the data directory of the agent to connect to
   RemoteClient(Path agent) throws IOException {
-    this(DcoreClient.connect(agent));
-  }
-
-  RemoteClient(DcoreClient client) {
-    this.client = client;
+    this.client = DcoreClient.connect(agent);
     this.keyValues = client.keyValues().bytes();
   }
 
@@ -37,11 +32,6 @@ final class RemoteClient implements KvClient {
     return keyValues
         .get(key.getBytes(StandardCharsets.US_ASCII))
         .thenApply(found -> found.map(KvItem::value).orElse(NOTHING));
-  }
-
-  @Override
-  public RateLimiter limiter() {
-    return client.rateLimiter("bench", PermitLoad.LIMIT, PermitLoad.LIMIT);
   }
 
   @Override

@@ -79,11 +79,6 @@ final class ZooKeeperServers implements KvServers {
     };
   }
 
-  @Override
-  public long syncs(int node, Child server) throws TestbedFailed {
-    return Math.round(Double.parseDouble(value(node, "zk_cnt_fsynctime")));
-  }
-
   /// Returns the addresses at which clients connect to the given servers.
   @Override
   public List<String> connectionDetails(List<Integer> nodes) {

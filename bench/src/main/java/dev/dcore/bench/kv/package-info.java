@@ -3,7 +3,7 @@
 ///
 /// Invariant: this package never compares systems under different loads, nor stores with different
 /// durability. Every store acknowledges a write only after a majority has synced it. The competing
-/// queues have weaker guarantees than ours, and the report says so.
+/// queue has weaker guarantees than ours, and the manual says so.
 @NullMarked
 package dev.dcore.bench.kv;
 

@@ -65,7 +65,7 @@ final class Formation {
   }
 
   private Row row(String name, List<Double> seconds) {
-    return Row.of(Figure.atMost(name, "s", Figure.NONE), new Samples(seconds, error));
+    return Row.of(new Figure(name, "s"), new Samples(seconds, error));
   }
 
   private static void joinConcurrently(RealCluster cluster, List<String> names)

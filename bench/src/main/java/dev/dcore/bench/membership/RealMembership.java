@@ -1,14 +1,10 @@
 package dev.dcore.bench.membership;
 
-import dev.dcore.bench.figures.Benchmark;
 import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
-import dev.dcore.bench.figures.Statistic;
-import dev.dcore.bench.figures.Table;
 import dev.dcore.bench.process.Dcore;
-import dev.dcore.bench.process.Release;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.Board;
 import dev.dcore.testbed.cluster.DcoreCluster;
@@ -36,63 +32,29 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares clusters of our real agents with Serf's. Each cluster has its own network namespace, so
 /// that only its traffic is counted. A "full run" takes one cluster through all measurements:
-/// joining, idling, and losing members.
+/// idling, and losing members.
 public final class RealMembership {
-  private static final String HEAD =
-      """
-      # Membership of real agents, measured
-
-      Written by `./dcore bench membership --real --report DIRECTORY`; do not edit.
-
-      Agents as they are shipped, and HashiCorp's `serf` with its defaults, all on one machine. Each cluster runs alone, in a network namespace where all traffic is counted.
-
-      - *all see all*: median time from the last port bind until all members see each other.
-      - *killed* is SIGKILL, *frozen* is SIGSTOP. The time ends when every survivor sees the member dead.
-      - *idle*: measured for one minute, two minutes after the join. Streams opened at startup have closed by then.
-      """;
-
-  private static final Table TABLE =
-      Table.of("figure|runs|value=ours|min|max|baselineValue=serf|ratio=÷|unit|target|met");
-
   /// The parameters of a measurement.
   ///
   /// @param joins how many extra clusters of each system are started only to measure the join time
   /// @param losses how many members are killed, one at a time. The same number are then frozen
-  /// @param idle how long to measure the idle cluster, or zero to skip that measurement. The
-  ///   cluster is first left to settle for twice this time
+  /// @param idle how long to measure the idle cluster, after it has settled for twice this time
   private record Plan(int nodes, int joins, int losses, Duration idle) {}
 
-  /// The quantities that are measured. The target for each is to beat Serf in the same run.
+  /// The quantities that a full run measures.
   private enum Aspect {
-    JOIN("real, all see all once all are bound", "s", Double.POSITIVE_INFINITY),
-    KILLED("real, a killed one is seen dead by all", "s", Double.POSITIVE_INFINITY),
-    FROZEN("real, a frozen one is seen dead by all", "s", Double.POSITIVE_INFINITY),
-    PROCESSOR("real, idle processor", "CPU s/node/min", Double.POSITIVE_INFINITY),
-    BYTES("real, idle bytes sent", "KB/s/node", 0.25),
-    MEMORY("real, memory", "MiB/node", 128);
+    KILLED("real, a killed one is seen dead by all", "s"),
+    FROZEN("real, a frozen one is seen dead by all", "s"),
+    PROCESSOR("real, idle processor", "CPU s/node/min"),
+    BYTES("real, idle bytes sent", "KB/s/node"),
+    MEMORY("real, memory", "MiB/node");
 
     private final String title;
     private final String unit;
-    private final double targetMax;
 
-    /// @param targetMax caps the target, which is otherwise Serf's result
-    Aspect(String title, String unit, double targetMax) {
+    Aspect(String title, String unit) {
       this.title = title;
       this.unit = unit;
-      this.targetMax = targetMax;
-    }
-
-    /// Whether it is measured on an idle cluster.
-    boolean whileIdle() {
-      return this == PROCESSOR || this == BYTES || this == MEMORY;
-    }
-
-    /// Returns the figure, with Serf's result as its target. Memory has a fixed target instead,
-    /// because a JVM needs more memory than Serf.
-    Figure figure(int nodes, @Nullable Double serf) {
-      double baseline = serf == null ? Figure.NONE : Math.min(targetMax, Row.rounded(serf));
-      double target = this == MEMORY ? targetMax : baseline;
-      return Figure.atMost(title + ", " + nodes + " nodes", unit, target);
     }
   }
 
@@ -110,21 +72,6 @@ public final class RealMembership {
     this.progress = progress;
   }
 
-  public static Benchmark benchmark(Dcore dcore, Consumer<String> progress) {
-    RealMembership real = new RealMembership(dcore, progress);
-    Duration minute = Duration.ofMinutes(1);
-    return new Benchmark(
-        "membership --real",
-        "membership-real",
-        HEAD,
-        TABLE,
-        List.of(
-            new Benchmark.Part("nodes-16", () -> real.rows(new Plan(16, 2, 3, minute))),
-            new Benchmark.Part("nodes-64", () -> real.rows(new Plan(64, 2, 3, minute)))),
-        () -> real.rows(new Plan(8, 0, 1, Duration.ZERO)),
-        List.of());
-  }
-
   /// Measures the figures that the documentation publishes. It compares 16 of our agents with 16
   /// Serf agents, and returns separate rows for each system.
   public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
@@ -132,23 +79,6 @@ public final class RealMembership {
     Duration idle = extent.time(Duration.ofMinutes(1));
     Plan plan = new Plan(extent.nodes(16), extent.rounds(5), extent.rounds(3), idle);
     return new RealMembership(dcore, progress).measureBothSystems(plan);
-  }
-
-  /// Times the start and the join of 16 agents of this build and of the last release, in turns.
-  public static List<Row> besideRelease(Dcore dcore, Extent extent, Consumer<String> progress)
-      throws TestbedFailed, InterruptedException {
-    Plan plan = new Plan(extent.nodes(16), extent.rounds(3), 0, Duration.ZERO);
-    RealMembership build = new RealMembership(dcore, progress);
-    RealMembership release = new RealMembership(dcore.released(Release.V0_5), progress);
-    Formation ours = new Formation();
-    Formation released = new Formation();
-    for (int i = 0; i < plan.joins; i++) {
-      build.timeFormation("ours", plan, ours);
-      release.timeFormation("release", plan, released);
-    }
-    List<Row> rows = new ArrayList<>(ours.rows("this build"));
-    rows.addAll(released.rows(Release.V0_5.title()));
-    return rows;
   }
 
   /// Measures both systems. Cluster formation is timed for one system at a time. The two full runs
@@ -161,11 +91,10 @@ public final class RealMembership {
       timeFormation("ours", plan, ourFormation);
     }
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-      Future<Map<Aspect, Samples>> serf =
-          thread.submit(() -> fullRun("serf", plan, new ArrayList<>()));
+      Future<Map<Aspect, Samples>> serf = thread.submit(() -> fullRun("serf", plan));
       try {
         List<Row> rows = new ArrayList<>();
-        Map<Aspect, Samples> ours = fullRun("ours", plan, new ArrayList<>());
+        Map<Aspect, Samples> ours = fullRun("ours", plan);
         rows.addAll(systemRows("ours", null, ourFormation, ours));
         rows.addAll(systemRows("Serf", serfVersion(), serfFormation, serf.get()));
         return rows;
@@ -191,11 +120,9 @@ public final class RealMembership {
   private static List<Row> systemRows(
       String system, @Nullable String version, Formation formation, Map<Aspect, Samples> fullRun) {
     List<Row> rows = new ArrayList<>(formation.rows(system));
-    // Discard the full run's join time, because both clusters were starting and competing for CPU.
-    fullRun.remove(Aspect.JOIN);
     fullRun.forEach(
         (aspect, samples) -> {
-          Figure figure = Figure.atMost(aspect.title + ": " + system, aspect.unit, Figure.NONE);
+          Figure figure = new Figure(aspect.title + ": " + system, aspect.unit);
           rows.add(Row.of(figure, samples));
         });
     return rows.stream().map(row -> row.with("version", version)).toList();
@@ -211,43 +138,6 @@ public final class RealMembership {
     }
   }
 
-  private List<Row> rows(Plan plan) throws InterruptedException {
-    List<Double> serfJoins = new ArrayList<>();
-    List<Double> ourJoins = new ArrayList<>();
-    for (int i = 0; i < plan.joins; i++) {
-      join("serf", plan, serfJoins);
-      join("ours", plan, ourJoins);
-    }
-    Map<Aspect, Samples> serf = fullRun("serf", plan, serfJoins);
-    Map<Aspect, Samples> ours = fullRun("ours", plan, ourJoins);
-    List<Row> rows = new ArrayList<>();
-    ours.forEach(
-        (aspect, ourSamples) -> rows.add(row(plan.nodes, aspect, ourSamples, serf.get(aspect))));
-    return rows;
-  }
-
-  /// Returns a row that compares our result with Serf's. If Serf could not be measured, the row
-  /// reports an error, since the comparison is missing.
-  private static Row row(int nodes, Aspect aspect, Samples ours, @Nullable Samples serf) {
-    @Nullable Double baseline = serf == null || serf.isEmpty() ? null : serf.median();
-    @Nullable String error = serf == null ? "serf was not measured for comparison" : serf.error();
-    Samples reportedSamples = ours.error() == null ? ours.withErrors(error) : ours;
-    return Row.of(
-        aspect.figure(nodes, baseline), reportedSamples, Statistic.MEDIAN, "serf", baseline);
-  }
-
-  /// Times the join of one new cluster. A failure is only logged, because the full run that follows
-  /// will hit the same failure and report it.
-  private void join(String system, Plan plan, List<Double> seconds) throws InterruptedException {
-    progress.accept(plan.nodes + " real nodes of " + system + " join");
-    try (Namespace namespace = Namespace.make();
-        RealCluster cluster = cluster(system, plan, namespace)) {
-      seconds.add(startAndTimeJoin(cluster, plan));
-    } catch (TestbedFailed e) {
-      progress.accept(e.sentence());
-    }
-  }
-
   private RealCluster cluster(String system, Plan plan, Namespace namespace) throws TestbedFailed {
     Path directory = dcore.scratch().resolve("real-" + system + "-" + clusters.incrementAndGet());
     return system.equals("serf")
@@ -256,41 +146,24 @@ public final class RealMembership {
             Agent.at(dcore.root(), directory, namespace, "127.0.0.1", 1, plan.nodes));
   }
 
-  /// Starts the cluster.
-  ///
-  /// @return the seconds from when the last member bound its port until all saw each other
-  private static double startAndTimeJoin(RealCluster cluster, Plan plan)
-      throws TestbedFailed, InterruptedException {
-    cluster.start();
-    long bound = cluster.awaitBound(plan.nodes);
-    return seconds(bound, cluster.awaitAllSeeAll(RealCluster.names(1, plan.nodes), LIMIT));
-  }
-
   /// Takes all measurements on one cluster. If a step fails, every figure that has not been
   /// measured yet reports that error.
-  ///
-  /// @param joins the join times of earlier clusters. This cluster's time is added to the list
-  private Map<Aspect, Samples> fullRun(String system, Plan plan, List<Double> joins)
-      throws InterruptedException {
+  private Map<Aspect, Samples> fullRun(String system, Plan plan) throws InterruptedException {
     Map<Aspect, Samples> results = new EnumMap<>(Aspect.class);
     progress.accept(plan.nodes + " real nodes of " + system);
     try (Namespace namespace = Namespace.make();
         RealCluster cluster = cluster(system, plan, namespace)) {
       Traffic traffic = new Traffic(namespace);
-      joins.add(startAndTimeJoin(cluster, plan));
-      results.put(Aspect.JOIN, new Samples(joins));
       List<String> alive = RealCluster.names(1, plan.nodes);
-      if (!plan.idle.isZero()) {
-        idle(cluster, alive, traffic, plan.idle, results);
-      }
+      cluster.start();
+      cluster.awaitAllSeeAll(alive, LIMIT);
+      idle(cluster, alive, traffic, plan.idle, results);
       alive = new ArrayList<>(alive);
       results.put(Aspect.KILLED, losses(cluster, alive, "KILL", plan.losses));
       results.put(Aspect.FROZEN, losses(cluster, alive, "STOP", plan.losses));
     } catch (TestbedFailed e) {
       for (Aspect aspect : Aspect.values()) {
-        if (!plan.idle.isZero() || !aspect.whileIdle()) {
-          results.putIfAbsent(aspect, Samples.failed(e));
-        }
+        results.putIfAbsent(aspect, Samples.failed(e));
       }
     }
     return results;

@@ -1,7 +1,6 @@
-/// Implements `dcore bench membership`, which measures the membership protocol in the simulator and
-/// with real agents. Start with [Membership].
+/// Compares the membership of real agents with Serf's. Start with [RealMembership].
 ///
-/// Invariant: our simulated results use the default configuration, and depend only on the seeds.
+/// Invariant: this package never changes the default settings of either system.
 @NullMarked
 package dev.dcore.bench.membership;
 

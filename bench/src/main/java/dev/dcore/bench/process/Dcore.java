@@ -1,7 +1,6 @@
 package dev.dcore.bench.process;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.testbed.maven.ReleasedCheckout;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A build of the product, from which benchmarks launch commands and JVMs. A "peer" is another
@@ -25,7 +23,6 @@ import java.util.stream.Stream;
 /// @param scratch the benchmark's temporary directory, for all files
 public record Dcore(Path root, String java, String classPath, Path scratch) {
   private static final Duration CACHE_BUILD_TIMEOUT = Duration.ofMinutes(5);
-  private static final String AERON = "aeron-all";
 
   /// Returns the build whose launcher started this process.
   public static Dcore ofThisProcess(Path scratch) throws CommandFailed {
@@ -35,26 +32,6 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
       throw new CommandFailed("benchmarks need the launcher: run ./dcore bench");
     }
     return new Dcore(Path.of(home), java, System.getProperty("dcore.classpath", ""), scratch);
-  }
-
-  /// Returns the build of an earlier release, with a scratch directory of its own. The first call
-  /// compiles it from the git history. Its class path combines the old release with the current
-  /// benchmark classes, so a load generator that runs on it must use only the old API.
-  public Dcore released(Release release) throws TestbedFailed {
-    try {
-      Path checkout = ReleasedCheckout.of(root, release.commit()).root();
-      List<String> path = new ArrayList<>(jarsIn(checkout.resolve("cli/target/lib")));
-      path.addAll(List.of(benchClasses(), locationOf(Child.class)));
-      Path own = Files.createDirectories(scratch.resolve(release.commit()));
-      Dcore released = new Dcore(checkout, java, String.join(":", path), own);
-      // A startup cache affects the results, so the release gets one if this build has one.
-      if (Files.exists(root.resolve("cli/target/caches/agent.aot"))) {
-        released.makeStartUpCaches();
-      }
-      return released;
-    } catch (IOException e) {
-      throw new TestbedFailed(release.title() + " cannot be built: " + e.getMessage(), e);
-    }
   }
 
   /// Builds the JVM startup caches unless they are up to date. The CLI normally builds them on
@@ -86,15 +63,7 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
   /// Returns the peers' class path. It includes `target/lib`, because the peers need some of those
   /// libraries too.
   public String peersClassPath() throws TestbedFailed {
-    // Exclude Aeron. Its jar bundles a version of the Agrona library that would hide the older
-    // version that Pekko needs.
-    String aeron = "/" + AERON + "-";
-    return jars().stream().filter(jar -> !jar.contains(aeron)).collect(Collectors.joining(":"));
-  }
-
-  /// Returns the peers' class path with Aeron's jar in front.
-  public String aeronClassPath() throws TestbedFailed {
-    return jarOf(AERON).group() + ":" + peersClassPath();
+    return String.join(":", jars());
   }
 
   private List<String> jars() throws TestbedFailed {
@@ -115,14 +84,11 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
 
   /// The version of a peer's library, from the name of its jar.
   public String versionOf(String library) throws TestbedFailed {
-    return jarOf(library).group(1);
-  }
-
-  private Matcher jarOf(String library) throws TestbedFailed {
     Pattern jar = Pattern.compile(".*/" + Pattern.quote(library) + "-(\\d[^/]*)\\.jar");
     return jars().stream()
         .map(jar::matcher)
         .filter(Matcher::matches)
+        .map(match -> match.group(1))
         .findFirst()
         .orElseThrow(() -> new TestbedFailed("there is no " + library + " in bench/target/peers"));
   }
@@ -133,12 +99,9 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
   }
 
   /// Returns the class path entry that contains the benchmark classes.
-  public static String benchClasses() {
-    return locationOf(Dcore.class);
-  }
-
-  private static String locationOf(Class<?> type) {
-    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
+  private static String benchClasses() {
+    return Path.of(
+            URI.create(Dcore.class.getProtectionDomain().getCodeSource().getLocation().toString()))
         .toString();
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.bench.kv.KvMeasured;
-import dev.dcore.io.internal.coordinators.MemoryStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,29 +61,5 @@ class TurnsTest {
     var _ = new LockTurns(List.of(session.apply("a"), session.apply("b")), 2, true).run(TURN);
 
     assertEquals(Set.of("a shared", "b shared"), taken);
-  }
-
-  @Test
-  void aWaiterThatAcquiresBeforeTheReleaseFailsTheTurn() {
-    Locks open = _ -> () -> {};
-
-    // The turn ends as soon as a waiter acquires the lock while it is still held.
-    assertThrows(IOException.class, () -> new ReleaseTurns(open, open).run(Duration.ofMinutes(1)));
-  }
-
-  @Test
-  void everyPutIsNoticedOnce() throws Exception {
-    try (MemoryStore store = new MemoryStore()) {
-      KvMeasured measured = new WatchTurns(store).run(TURN);
-
-      assertEquals(20, measured.operations());
-      assertTrue(measured.p99Nanos() > 0);
-      assertTrue(measured.p99Nanos() < measured.nanos());
-    }
-  }
-
-  @Test
-  void storeCallsPerHandoverDoNotGrowWithWaiters() throws Exception {
-    assertEquals(Handovers.calls(3), Handovers.calls(30));
   }
 }

@@ -65,7 +65,7 @@ class ContestTest {
       ranSeconds += seconds;
       machineSeconds += seconds;
       lastTurn = new Usage(seconds, compiling, 3 * operations);
-      return new KvMeasured(operations, 0, time.toNanos(), 1_000, 2_000, 3_000, "");
+      return new KvMeasured(operations, 0, time.toNanos(), 1_000, 2_000, "");
     }
   }
 

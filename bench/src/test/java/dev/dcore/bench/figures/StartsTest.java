@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /// Tests how the samples of several turns and starts are combined into one result.
 @Tag("static")
 class StartsTest {
-  private static final Figure WRITES = Figure.atLeast("writes", "/s", Figure.NONE);
-  private static final Figure READS = Figure.atLeast("reads", "/s", Figure.NONE);
+  private static final Figure WRITES = new Figure("writes", "/s");
+  private static final Figure READS = new Figure("reads", "/s");
 
   private static Row turns(Double... values) {
     return Row.ofTurns(WRITES, new Samples(List.of(values)));
@@ -32,8 +32,8 @@ class StartsTest {
 
     assertEquals(1, rows.size());
     assertEquals(
-        List.of(20.0, 20.0, 10.0, 30.0, 3, 3, 8.0),
-        fields(rows.getFirst(), "value", "median", "min", "max", "runs", "starts", "p99Micros"));
+        List.of(20.0, 10.0, 30.0, 3, 3, 8.0),
+        fields(rows.getFirst(), "value", "min", "max", "runs", "starts", "p99Micros"));
   }
 
   @Test

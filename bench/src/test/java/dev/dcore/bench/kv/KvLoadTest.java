@@ -70,22 +70,12 @@ class KvLoadTest {
   }
 
   @Test
-  void anOpenLoopStartsWritesThoughNoneHasEnded() throws InterruptedException {
-    // The store responds only once the last write starts, four periods after the first was due.
-    KvMeasured measured = KvLoad.paced(store, records, 5 * OUTSTANDING, TURN);
-
-    assertEquals(OUTSTANDING, store.mostUnderWay.get());
-    assertEquals(0, measured.errors());
-    assertTrue(measured.longestNanos() >= TURN / OUTSTANDING * (OUTSTANDING - 1));
-  }
-
-  @Test
   void everyKeyIsWrittenOnceAndReadBack() throws InterruptedException {
-    KvMeasured filled = KvLoad.fill(store, records, 64, 2 * 100, 100, 300, 100 * TURN);
+    KvMeasured filled = KvLoad.fill(store, records, 100, 100 * TURN);
 
-    assertEquals(200, filled.operations());
+    assertEquals(100, filled.operations());
     assertEquals(100, store.values.size());
-    assertTrue(store.values.values().stream().allMatch(value -> value.length == 300));
+    assertTrue(store.values.values().stream().allMatch(value -> value.length == 256));
     store.values.forEach((key, value) -> assertTrue(KvRecords.isValueFor(key, value)));
   }
 
@@ -107,10 +97,9 @@ class KvLoadTest {
           public void close() {}
         };
     // Enough to overflow the stack if each write added a frame.
-    int writes = 100_000;
+    int writes = 1_000_000;
 
-    KvMeasured measured =
-        KvLoad.fill(immediate, records, 1, writes, 100, 300, Duration.ofMinutes(2).toNanos());
+    KvMeasured measured = KvLoad.fill(immediate, records, writes, Duration.ofMinutes(2).toNanos());
 
     assertEquals(0, measured.errors());
     assertEquals(writes, measured.operations());
@@ -153,7 +142,7 @@ class KvLoadTest {
 
   @Test
   void aResultRoundTripsThroughOneLine() throws IOException {
-    KvMeasured measured = new KvMeasured(1_000, 3, 2_000_000_000L, 5, 7, 9, "no leader for 2 s");
+    KvMeasured measured = new KvMeasured(1_000, 3, 2_000_000_000L, 5, 7, "no leader for 2 s");
 
     assertEquals(measured, KvMeasured.parse(measured.line()));
     assertEquals(500, measured.perSecond());

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the JSON results that `dcore bench descriptions --report` saved. They use these terms:
+/// Reads the JSON results that `dcore bench all --report` saved. They use these terms:
 ///
 /// - A *part* is one benchmark of the suite.
 /// - A *figure* is a measured quantity. A part has one row per figure.

@@ -254,7 +254,6 @@ class DashboardTest {
     }
   }
 
-  /// `dcore bench dashboard` measures how smoothly the page updates.
   @Test
   @Tag("soak")
   void thePageFollowsALargeClusterThatChangesAllTheTime() throws Exception {

@@ -7,7 +7,6 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.storage.log.Log;
-import dev.dcore.kernel.internal.storage.log.LogCounts;
 import dev.dcore.kernel.internal.storage.log.LogEffect;
 import dev.dcore.kernel.internal.storage.log.LogFiles;
 import dev.dcore.kernel.internal.storage.log.LogInput;
@@ -255,19 +254,6 @@ public final class WriteAheadLog implements AutoCloseable {
     lock.lock();
     try {
       return log.acknowledged();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Returns the counters since the log was opened.
-  ///
-  /// @hidden
-  @Internal
-  public LogCounts counts() {
-    lock.lock();
-    try {
-      return log.counts();
     } finally {
       lock.unlock();
     }

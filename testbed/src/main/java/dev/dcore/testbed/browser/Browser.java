@@ -11,13 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +40,6 @@ public final class Browser implements AutoCloseable {
   private final WebSocket socket;
   private final AtomicInteger lastCallId = new AtomicInteger();
   private final Map<Integer, CompletableFuture<JsonObject>> calls = new ConcurrentHashMap<>();
-
-  private final List<JsonObject> trace = new ArrayList<>();
-  private final Semaphore tracingComplete = new Semaphore(0);
 
   private Browser(Process process, URI address) {
     this.process = process;
@@ -117,10 +112,6 @@ public final class Browser implements AutoCloseable {
               answer.get("id") instanceof Number number ? calls.remove(number.intValue()) : null;
           if (call != null) {
             call.complete(answer);
-          } else if ("Tracing.dataCollected".equals(answer.get("method"))) {
-            trace.addAll(answer.object("params").list("value"));
-          } else if ("Tracing.tracingComplete".equals(answer.get("method"))) {
-            tracingComplete.release();
           }
         } catch (IOException e) {
           throw new IllegalStateException(whole, e);
@@ -147,42 +138,6 @@ public final class Browser implements AutoCloseable {
       throw new IOException(method + " failed: " + response);
     }
     return response.object("result");
-  }
-
-  /// Traces the open pages for this long, and returns the CPU time of each main-thread task in
-  /// milliseconds, longest first. A page is unresponsive while such a task runs.
-  public List<Double> tasks(Duration time) throws IOException, InterruptedException {
-    JsonObject config = new JsonObject().with("includedCategories", List.of("toplevel"));
-    call(
-        null,
-        "Tracing.start",
-        new JsonObject().with("transferMode", "ReportEvents").with("traceConfig", config));
-    Thread.sleep(time);
-    call(null, "Tracing.end", new JsonObject());
-    if (!tracingComplete.tryAcquire(ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-      throw new IOException("chromium did not return a trace");
-    }
-    List<String> pages = new ArrayList<>();
-    for (JsonObject event : trace) {
-      if (event.get("args") instanceof Map<?, ?> args
-          && "CrRendererMain".equals(args.get("name"))) {
-        pages.add(thread(event));
-      }
-    }
-    List<Double> tasks =
-        trace.stream()
-            .filter(event -> String.valueOf(event.get("name")).endsWith("RunTask"))
-            .filter(event -> pages.contains(thread(event)))
-            .map(event -> event.get("tdur") instanceof Number micros ? micros.doubleValue() : 0.0)
-            .map(micros -> micros / 1_000)
-            .sorted(Comparator.reverseOrder())
-            .toList();
-    trace.clear();
-    return tasks;
-  }
-
-  private static String thread(JsonObject event) {
-    return event.get("pid") + " " + event.get("tid");
   }
 
   /// Opens an address in a tab of this size.

@@ -93,13 +93,6 @@ public abstract sealed class RealCluster implements AutoCloseable
     return rest;
   }
 
-  /// Waits until the members in a namespace have bound their ports.
-  ///
-  /// @return when all ports were bound, by `System.nanoTime()`
-  public long awaitBound(int members) throws TestbedFailed, InterruptedException {
-    return Bound.await(process("n1"), members);
-  }
-
   /// Waits until each of these members sees all of them alive.
   ///
   /// @return when they converged, by `System.nanoTime()`

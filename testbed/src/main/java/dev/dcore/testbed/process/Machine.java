@@ -24,12 +24,6 @@ public final class Machine {
 
   private static final int SYSTEM_TICKS = 12;
 
-  /// The index of "sectors written" in a line of `/proc/diskstats`; see the kernel's
-  /// Documentation/admin-guide/iostats.rst.
-  private static final int SECTORS_WRITTEN = 9;
-
-  private static final int SECTOR_BYTES = 512;
-
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
 
   /// The directories of administrative tools, which a user's `PATH` may lack.
@@ -144,26 +138,6 @@ public final class Machine {
         .orElseThrow(() -> new TestbedFailed("the process " + pid + " has ended"));
   }
 
-  /// Returns the bytes that all processes have written to this directory's disk since boot. The
-  /// per-process count in `/proc/PID/io` is unusable: with large folios (ext4 since Linux 6.16), it
-  /// counts megabytes for a write of one sector.
-  public static long diskWrittenBytes(Path directory) throws TestbedFailed {
-    try {
-      long device = ((Number) Files.getAttribute(directory, "unix:dev")).longValue();
-      String major = String.valueOf((device >> 8) & 0xfff);
-      String minor = String.valueOf((device & 0xff) | ((device >> 12) & 0xfff00));
-      for (String line : Files.readAllLines(Path.of("/proc/diskstats"))) {
-        String[] fields = line.strip().split("\\s+", -1);
-        if (fields[0].equals(major) && fields[1].equals(minor)) {
-          return Long.parseLong(fields[SECTORS_WRITTEN]) * SECTOR_BYTES;
-        }
-      }
-      throw new TestbedFailed("the device of " + directory + " is not in /proc/diskstats");
-    } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-      throw new TestbedFailed("counting disk writes needs Linux's /proc/diskstats", e);
-    }
-  }
-
   /// Returns the path of a command, if it is installed.
   public static Optional<String> find(String name) {
     String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
@@ -173,19 +147,6 @@ public final class Machine {
         .filter(Files::isExecutable)
         .map(Path::toString)
         .findFirst();
-  }
-
-  /// Returns the arguments to put before a command to pin it to one core, or an empty list if
-  /// `taskset` is not installed.
-  public static List<String> onOneCore() {
-    try (var lines = Files.lines(Path.of("/proc/self/status"))) {
-      return find("taskset")
-          .flatMap(_ -> lines.filter(line -> line.startsWith("Cpus_allowed_list:")).findFirst())
-          .map(line -> List.of("taskset", "-c", line.replaceAll("^\\D+(\\d+).*", "$1")))
-          .orElse(List.of());
-    } catch (IOException _) {
-      return List.of();
-    }
   }
 
   private static String read(long pid, String file) throws TestbedFailed {

@@ -1,5 +1,5 @@
 /// Simulations of leaderless replication. [dev.dcore.sim.leaderless.CrdtScenario] tests it under
-/// faults, and [dev.dcore.sim.leaderless.CrdtSpread] measures it.
+/// faults.
 ///
 /// Invariant: this package never reads a replica's fields. It uses only trace events and the
 /// requests that an application can make.

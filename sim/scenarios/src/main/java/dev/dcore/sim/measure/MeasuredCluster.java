@@ -7,7 +7,6 @@ import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.transport.LinkProfile;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -29,7 +28,6 @@ public final class MeasuredCluster {
 
   private final Simulation simulation;
   private final ViewWatch watch;
-  private final SwimConfig config;
 
   /// @param seed the random seed, which determines the whole run
   /// @param nodes the number of nodes; all join through the first
@@ -38,7 +36,6 @@ public final class MeasuredCluster {
   }
 
   MeasuredCluster(long seed, int nodes, SwimConfig config, RunChoices runChoices) {
-    this.config = config;
     simulation = new Simulation(seed, runChoices, false);
     watch = new ViewWatch(simulation.processes());
     for (int i = 1; i <= nodes; i++) {
@@ -76,29 +73,8 @@ public final class MeasuredCluster {
     return OptionalLong.of(now() - began);
   }
 
-  /// Partitions the cluster into halves for this long.
-  ///
-  /// @return the time from healing until the views converged, or empty if the limit passed first
-  public OptionalLong splitInHalves(long nanos, long limitNanos) {
-    BitSet half = new BitSet();
-    half.set(0, simulation.processes().size() / 2);
-    simulation.network().split(half);
-    simulation.runFor(nanos);
-    simulation.network().rejoin(half);
-    return awaitOneView(limitNanos);
-  }
-
-  /// Drops this fraction of all datagrams from now on.
-  public void loss(double fraction) {
-    simulation.network().profile(LinkProfile.CALM.withLoss(fraction));
-  }
-
   public Simulation simulation() {
     return simulation;
-  }
-
-  public SwimConfig config() {
-    return config;
   }
 
   ViewWatch watch() {

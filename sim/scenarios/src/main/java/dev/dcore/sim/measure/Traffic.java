@@ -23,15 +23,6 @@ public final class Traffic implements NetworkTap {
   private long streams;
   private long streamBytes;
 
-  /// Runs the cluster for this long, and returns its traffic.
-  public static Traffic over(MeasuredCluster cluster, long nanos) {
-    Traffic traffic = new Traffic();
-    cluster.simulation().network().tap(traffic);
-    cluster.simulation().runFor(nanos);
-    cluster.simulation().network().tap(NetworkTap.NONE);
-    return traffic;
-  }
-
   @Override
   public void datagram(int from, byte[] frame) {
     datagrams++;

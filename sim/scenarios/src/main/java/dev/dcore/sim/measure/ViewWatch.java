@@ -2,7 +2,6 @@ package dev.dcore.sim.measure;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.internal.base.Mix;
 import dev.dcore.kernel.internal.ports.Delivery;
@@ -22,13 +21,6 @@ final class ViewWatch implements Observer {
   /// Receives every change of every view.
   interface Listener {
     void changed(SimProcess observer, int subject, MemberEvent event);
-
-    /// Called when a node installs a new *stable view*, the member list that nodes agree on by
-    /// vote.
-    default void viewed(SimProcess observer, StableView view) {}
-
-    /// Called when a process has stopped.
-    default void stopped(SimProcess process) {}
   }
 
   private final Map<String, Integer> indexes = new LinkedHashMap<>();
@@ -74,12 +66,6 @@ final class ViewWatch implements Observer {
     return ids[index];
   }
 
-  /// Whether the observer lists the subject as alive or suspect.
-  boolean sees(int observer, int subject) {
-    int[] row = memberHashes[observer];
-    return row != null && row[subject] != 0;
-  }
-
   /// Returns whether all running nodes have the same view, and that view lists exactly those nodes.
   boolean hasConverged() {
     int running = 0;
@@ -113,16 +99,7 @@ final class ViewWatch implements Observer {
   }
 
   @Override
-  public void stopped(SimProcess process) {
-    List.copyOf(listeners).forEach(listener -> listener.stopped(process));
-  }
-
-  @Override
   public void delivered(SimProcess process, Delivery delivery) {
-    if (delivery instanceof Delivery.StableViewChanged(StableView view, boolean _)) {
-      listeners.forEach(listener -> listener.viewed(process, view));
-      return;
-    }
     if (!(delivery instanceof Delivery.MemberChanged(MemberEvent event))
         || event.kind() == MemberEvent.Kind.REPLACED) {
       return;

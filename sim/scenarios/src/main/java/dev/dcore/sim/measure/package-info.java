@@ -1,5 +1,5 @@
-/// Measures cluster membership in virtual time: bootstrap time, failure detection, dissemination,
-/// false positives and traffic. Start with [MeasuredCluster].
+/// Measures cluster membership in virtual time: bootstrap time and traffic. Start with
+/// [MeasuredCluster].
 ///
 /// Invariant: this package never checks correctness or inspects a protocol's state. It only counts
 /// what nodes deliver and send.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.transport.LinkProfile;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -38,19 +39,6 @@ final class MeasuredClusterTest {
   }
 
   @Test
-  void aCrashIsSuspectedThenDeclaredThenKnownByAll() {
-    List<CrashDetection.Sample> samples = new CrashDetection(formed(2)).run(3);
-
-    assertEquals(3, samples.size());
-    for (CrashDetection.Sample sample : samples) {
-      assertTrue(sample.suspectedNanos() > 0);
-      assertTrue(sample.suspectedNanos() <= sample.diedNanos());
-      assertTrue(sample.diedNanos() <= sample.allKnowNanos());
-      assertTrue(sample.allKnowNanos() < MINUTE, sample.toString());
-    }
-  }
-
-  @Test
   void anUpdateIsSentByAllAndReachesAll() {
     List<UpdateSpread.Sample> samples = new UpdateSpread(formed(3)).run(2);
 
@@ -75,7 +63,10 @@ final class MeasuredClusterTest {
 
   @Test
   void idleNodesSendDatagramsWithHeaders() {
-    Traffic traffic = Traffic.over(formed(4), MINUTE);
+    MeasuredCluster cluster = formed(4);
+    Traffic traffic = new Traffic();
+    cluster.simulation().network().tap(traffic);
+    cluster.simulation().runFor(MINUTE);
 
     assertTrue(traffic.datagrams() >= 60L * NODES, "each probes once a second");
     int smallest = 28 + 44 + 16;
@@ -86,7 +77,7 @@ final class MeasuredClusterTest {
   @Test
   void thereAreNoFalsePositivesWithoutFaults() {
     MeasuredCluster cluster = formed(5);
-    Mistakes mistakes = new Mistakes(cluster, new BitSet());
+    Mistakes mistakes = new Mistakes(cluster);
     cluster.simulation().runFor(MINUTE);
 
     assertEquals(0, mistakes.declarations());
@@ -98,8 +89,8 @@ final class MeasuredClusterTest {
     for (long seed = 1; seed <= 4; seed++) {
       MeasuredCluster cluster = new MeasuredCluster(seed, 50, SwimConfig.DEFAULT);
       assertTrue(cluster.bootstrap(MINUTE).isPresent());
-      cluster.loss(0.3);
-      Mistakes mistakes = new Mistakes(cluster, new BitSet());
+      cluster.simulation().network().profile(LinkProfile.CALM.withLoss(0.3));
+      Mistakes mistakes = new Mistakes(cluster);
       cluster.simulation().runFor(2 * MINUTE);
 
       assertEquals(0, mistakes.declarations(), "seed " + seed);
@@ -109,7 +100,7 @@ final class MeasuredClusterTest {
   @Test
   void aMemberThatIsCutOffFromAllIsDeclaredDeadByMistake() {
     MeasuredCluster cluster = formed(6);
-    Mistakes mistakes = new Mistakes(cluster, new BitSet());
+    Mistakes mistakes = new Mistakes(cluster);
     BitSet alone = new BitSet();
     alone.set(3);
     cluster.simulation().network().split(alone);
@@ -120,16 +111,10 @@ final class MeasuredClusterTest {
   }
 
   @Test
-  void slowMembersDoNotCountAsFalsePositives() {
-    SlowNodes slow = new SlowNodes(formed(7), SlowNodes.Point.ofMillis(7, 60_000, 1));
-    assertEquals(0, slow.run(MINUTE).atHealthy());
-  }
-
-  @Test
   void brieflyHeldMessagesCauseNoSuspicion() {
     MeasuredCluster cluster = formed(10);
     SimProcess slow = cluster.simulation().processes().getLast();
-    Mistakes mistakes = new Mistakes(cluster, new BitSet());
+    Mistakes mistakes = new Mistakes(cluster);
     cluster.simulation().network().holdMessages(slow.address());
     cluster.simulation().runFor(Duration.ofMillis(200).toNanos());
     cluster.simulation().network().releaseMessages(slow.address());
@@ -140,11 +125,18 @@ final class MeasuredClusterTest {
 
   @Test
   void halvesThatWereSplitFindEachOther() {
-    assertTrue(formed(8).splitInHalves(MINUTE, 2 * MINUTE).isPresent());
+    MeasuredCluster cluster = formed(8);
+    BitSet half = new BitSet();
+    half.set(0, NODES / 2);
+    cluster.simulation().network().split(half);
+    cluster.simulation().runFor(MINUTE);
+    cluster.simulation().network().rejoin(half);
+
+    assertTrue(cluster.awaitOneView(2 * MINUTE).isPresent());
   }
 
   @Test
   void theSameSeedGivesTheSameMeasurements() {
-    assertEquals(new CrashDetection(formed(9)).run(2), new CrashDetection(formed(9)).run(2));
+    assertEquals(new UpdateSpread(formed(9)).run(2), new UpdateSpread(formed(9)).run(2));
   }
 }

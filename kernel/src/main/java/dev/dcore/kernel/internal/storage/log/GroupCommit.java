@@ -88,13 +88,6 @@ final class GroupCommit {
 
   private long lastWriteNanos;
 
-  // Statistics for LogCounts.
-  private long records;
-  private long payloadBytes;
-  private long batches;
-  private long writtenBytes;
-  private long syncs;
-
   GroupCommit(
       LogConfig config,
       Operations operations,
@@ -188,7 +181,6 @@ final class GroupCommit {
       waiting.add(batch);
     }
     batch.put(stream, kind, index, bytes, offset, length);
-    payloadBytes += length;
     nextSequence++;
   }
 
@@ -279,9 +271,6 @@ final class GroupCommit {
     bytes.limit(bytes.capacity());
     submitted = Math.max(submitted, batch.lastSequence());
     writing.add(batch);
-    records += batch.records();
-    batches++;
-    writtenBytes += bytes.position();
     bytes.flip();
     DiskOperation.Write zeros = zeroFill.onBatch(segment, length);
     if (zeros != null) {
@@ -338,7 +327,6 @@ final class GroupCommit {
     Invariant.check(!syncing, "only one sync may be in flight");
     delay.onSync(nowNanos);
     syncing = true;
-    syncs++;
     syncCovers = submitted;
     submitForSync(new DiskOperation.Sync(tail().file()));
   }
@@ -347,10 +335,6 @@ final class GroupCommit {
   private void submitForSync(DiskOperation operation) {
     syncOperationsPending++;
     operations.submit(Operations.Part.SYNC, operation);
-  }
-
-  LogCounts counts() {
-    return new LogCounts(records, payloadBytes, batches, writtenBytes, syncs);
   }
 
   /// Returns when a write or sync becomes due without further input, or `Long.MAX_VALUE` if never.

@@ -150,11 +150,6 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     return doubtful;
   }
 
-  /// Returns the counters since the log was opened.
-  public LogCounts counts() {
-    return batches.counts();
-  }
-
   /// Returns the first sequence that the log still retains.
   public long start() {
     return start;
