@@ -1,5 +1,6 @@
 package dev.dcore.bench;
 
+import dev.dcore.bench.features.Selection;
 import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Report;
 import dev.dcore.bench.figures.Row;
@@ -34,12 +35,13 @@ public final class BenchCommand implements Callable<Integer> {
   private static final String ALL = "all";
 
   @Mixin private Output output = new Output();
+  @Mixin private Selection features = new Selection();
 
   @Parameters(
       paramLabel = "NAME",
       description =
-          "One part, or all, which takes about 90 minutes and runs these: store, etcd, etcd-tls,"
-              + " failover, overload, overload-etcd, membership, locks, queues, simulator."
+          "One part, or all, which takes about 100 minutes and runs these: store, etcd, etcd-tls,"
+              + " failover, overload, overload-etcd, membership, locks, queues, simulator, features."
               + " The other parts are junit, rates, races and predictions.")
   private String name = "";
 
@@ -74,8 +76,13 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<Published.Part> chosen() throws CommandFailed {
-    List<Published.Part> known =
-        Stream.concat(Published.PARTS.stream(), Published.EXTRAS.stream()).toList();
+    features.validate();
+    if (report != null && !features.isDefault()) {
+      throw CommandFailed.usage(
+          "--report saves only the whole table of features, with its defaults");
+    }
+    List<Published.Part> usual = Published.parts(features);
+    List<Published.Part> known = Stream.concat(usual.stream(), Published.EXTRAS.stream()).toList();
     List<String> names = known.stream().map(Published.Part::name).toList();
     List<String> wanted = name.equals(ALL) ? parts : List.of(name);
     for (String each : wanted) {
@@ -88,7 +95,7 @@ public final class BenchCommand implements Callable<Integer> {
       throw CommandFailed.usage("--part works only with all");
     }
     return wanted.isEmpty()
-        ? Published.PARTS
+        ? usual
         : known.stream().filter(part -> wanted.contains(part.name())).toList();
   }
 

@@ -1,6 +1,8 @@
 package dev.dcore.bench;
 
 import dev.dcore.bench.coordination.PublishedLocks;
+import dev.dcore.bench.features.FeatureCosts;
+import dev.dcore.bench.features.Selection;
 import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
@@ -58,21 +60,27 @@ final class Published {
   /// @param seconds how long one repetition takes on two idle cores
   record Part(String name, int starts, int seconds, Measurement measurement) {}
 
-  /// The parts that run by default. The most important come first, because a run may be cut short.
-  /// A part is not repeated if it is deterministic, is slow, or uses a fresh process for each
-  /// sample anyway.
-  static final List<Part> PARTS =
-      List.of(
-          new Part("store", STARTS, 600, Kv::store),
-          new Part("etcd", STARTS, 270, Kv::etcdApi),
-          new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
-          new Part("failover", STARTS, 130, Kv::failover),
-          new Part("overload", OVERLOAD_STARTS, 80, Kv::overload),
-          new Part("overload-etcd", OVERLOAD_STARTS, 80, Kv::overloadOfEtcd),
-          new Part("membership", 1, 480, RealMembership::published),
-          new Part("locks", STARTS, 400, PublishedLocks::rows),
-          new Part("queues", STARTS, 140, Kv::queues),
-          new Part("simulator", 1, 150, SimulatorSpeed::published));
+  /// Returns the parts that run by default. The most important come first, because a run may be cut
+  /// short. A part is not repeated if it is deterministic, is slow, or uses a fresh process for
+  /// each sample anyway.
+  static List<Part> parts(Selection features) {
+    return List.of(
+        new Part("store", STARTS, 600, Kv::store),
+        new Part("etcd", STARTS, 270, Kv::etcdApi),
+        new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
+        new Part("failover", STARTS, 130, Kv::failover),
+        new Part("overload", OVERLOAD_STARTS, 80, Kv::overload),
+        new Part("overload-etcd", OVERLOAD_STARTS, 80, Kv::overloadOfEtcd),
+        new Part("membership", 1, 480, RealMembership::published),
+        new Part("locks", STARTS, 400, PublishedLocks::rows),
+        new Part("queues", STARTS, 140, Kv::queues),
+        new Part("simulator", 1, 150, SimulatorSpeed::published),
+        new Part(
+            "features",
+            1,
+            features.seconds(),
+            (dcore, extent, progress) -> FeatureCosts.rows(dcore, features, extent, progress)));
+  }
 
   /// Measured only when they are named.
   static final List<Part> EXTRAS =

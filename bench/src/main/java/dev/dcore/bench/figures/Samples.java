@@ -72,6 +72,13 @@ public record Samples(List<Double> taken, @Nullable String error) {
         .withErrors(results.isEmpty() && !taken.isEmpty() ? NO_RESULT : null);
   }
 
+  /// Returns a copy with another value.
+  public Samples plus(double value) {
+    List<Double> values = new ArrayList<>(taken);
+    values.add(value);
+    return new Samples(values, error);
+  }
+
   /// Returns a copy with these errors appended. Nulls are ignored.
   public Samples withErrors(@Nullable String... errors) {
     StringJoiner joined = new StringJoiner("; ");

@@ -68,7 +68,7 @@ public enum KvKind {
   /// @param servers the connection details of each server, with the leader first
   KvClient client(List<String> servers) throws Exception {
     return switch (this) {
-      case DCORE -> new DcoreClient(servers);
+      case DCORE -> new MemberClient(servers);
       case ETCD, ETCD_API -> EtcdClient.plain(servers);
       case ETCD_TLS, ETCD_API_TLS ->
           EtcdClient.withTls(Path.of(servers.getFirst()), servers.subList(1, servers.size()));

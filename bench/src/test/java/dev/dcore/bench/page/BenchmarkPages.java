@@ -29,6 +29,7 @@ public final class BenchmarkPages {
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put("rates", tables.rates(Contents.RATES));
     sections.put("start", tables.firstSeconds(Contents.WRITES));
+    sections.put("features", tables.features());
     sections.put("failover", tables.comparisons(List.of(Contents.FAILOVER), Value::withRange));
     sections.put("overload", tables.comparisons(Contents.OVERLOAD, Value::withRange));
     sections.put("membership", tables.comparisons(Contents.MEMBERSHIP, Value::withRange));

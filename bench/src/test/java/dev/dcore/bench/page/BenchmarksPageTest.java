@@ -66,6 +66,30 @@ class BenchmarksPageTest {
   }
 
   @Test
+  void theTableOfFeaturesTellsAMissingFeatureFromAFailedOne() throws IOException {
+    Results results =
+        Results.parse(
+            """
+            {"features": {"rows": [
+              {"figure": "lock: client, 1", "row": "lock", "column": "client, 1",
+               "needs": "2 puts", "value": 1.26, "min": 1, "max": 2},
+              {"figure": "watch: client, 1", "row": "watch", "column": "client, 1",
+               "needs": "put", "value": 1, "error": "a message was not delivered"},
+              {"figure": "watch: http, 1", "row": "watch", "column": "http, 1",
+               "needs": "put", "value": 14.2, "min": 9, "max": 15}]}}
+            """);
+
+    assertEquals(
+        """
+        | Feature | Needs | client, 1 | http, 1 |
+        | --- | --- | --- | --- |
+        | lock | 2 puts | 1.3 |  |
+        | watch | put | not measured | 14 |
+        """,
+        new Tables(results).features());
+  }
+
+  @Test
   void aColdRowGetsNoRatio() throws IOException {
     assertEquals("cold", printed("'value': null, 'runs': 0, 'cold': true"));
   }

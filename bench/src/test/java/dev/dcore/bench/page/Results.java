@@ -91,6 +91,20 @@ record Results(Map<String, Object> parts) {
         .toList();
   }
 
+  /// Returns the distinct values of a field in all rows, in order.
+  List<String> distinct(String field) {
+    return field(field).toList();
+  }
+
+  /// Returns what a row of the table of features needs, or an empty string.
+  String needs(String feature) {
+    return rows()
+        .filter(row -> feature.equals(row.get("row")) && row.get("needs") != null)
+        .map(row -> String.valueOf(row.get("needs")))
+        .findFirst()
+        .orElse("");
+  }
+
   List<String> errors() {
     return field("error").toList();
   }

@@ -86,6 +86,31 @@ record Tables(Results results) {
         .map(value -> measurement.showsLowest() ? value.lowest() : value);
   }
 
+  /// Renders the table of features, whose rows and columns are named in the results. A cell is
+  /// empty if the interface lacks the feature.
+  String features() {
+    List<String> columns = results.distinct("column");
+    if (columns.isEmpty()) {
+      return "The saved results do not include this table.\n";
+    }
+    List<String> figures = results.distinct("figure");
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(Stream.concat(Stream.of("Feature", "Needs"), columns.stream()).toList());
+    for (String feature : results.distinct("row")) {
+      List<String> cells = new ArrayList<>(List.of(feature, results.needs(feature)));
+      for (String column : columns) {
+        String figure = feature + ": " + column;
+        cells.add(
+            results
+                .value(figure)
+                .map(Value::rough)
+                .orElse(figures.contains(figure) ? MISSING : ""));
+      }
+      rows.add(cells);
+    }
+    return table(rows);
+  }
+
   String simulator() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("`./dcore sim …`", "Speed", "Unit"));

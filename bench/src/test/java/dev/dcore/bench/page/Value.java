@@ -40,6 +40,11 @@ record Value(BigDecimal median, BigDecimal min, BigDecimal max, List<String> gap
     return withGaps(text(median), gaps);
   }
 
+  /// Formats the median with two significant digits.
+  String rough() {
+    return text(median.round(RATIO_DIGITS));
+  }
+
   /// Like [#brief], but includes the range, as in `23,100 (16,400–37,400)`.
   String withRange() {
     String range = min.compareTo(max) == 0 ? "" : " (" + text(min) + "–" + text(max) + ")";

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /// Accesses our store as a cluster member that holds no replica. Reads are linearizable.
-public final class DcoreClient implements KvClient {
+public final class MemberClient implements KvClient {
   private static final byte[] NOTHING = {};
 
   private final Node node;
@@ -22,7 +22,7 @@ public final class DcoreClient implements KvClient {
   ///
   /// @param servers the connection details, in this order: a data directory for this node, the
   ///   servers' addresses, the separator `=`, and the ids of the Raft voters
-  DcoreClient(List<String> servers) throws NodeFailed, InterruptedException {
+  MemberClient(List<String> servers) throws NodeFailed, InterruptedException {
     this.node = node(servers, NodeBuilder::clientOf);
     this.keyValues = node.keyValues().bytes();
   }
