@@ -40,7 +40,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "NAME",
       description =
-          "One part, or all, which takes about 100 minutes and runs these: store, etcd, etcd-tls,"
+          "One part, or all, which takes about two hours and runs these: store, etcd, etcd-tls,"
               + " failover, overload, overload-etcd, membership, locks, queues, simulator, features."
               + " The other parts are junit, rates, races and predictions.")
   private String name = "";

@@ -65,7 +65,7 @@ final class Published {
   /// each sample anyway.
   static List<Part> parts(Selection features) {
     return List.of(
-        new Part("store", STARTS, 600, Kv::store),
+        new Part("store", STARTS, 850, Kv::store),
         new Part("etcd", STARTS, 270, Kv::etcdApi),
         new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
         new Part("failover", STARTS, 130, Kv::failover),

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /// under load at any moment, for a few seconds (a "turn").
 public final class Kv {
   private static final List<KvKind> PUBLISHED =
-      List.of(KvKind.DCORE, KvKind.JRAFT, KvKind.AERON, KvKind.ZOOKEEPER);
+      List.of(KvKind.CLIENT, KvKind.DCORE, KvKind.JRAFT, KvKind.AERON, KvKind.ZOOKEEPER);
 
   private final Dcore dcore;
   private final Consumer<String> progress;
@@ -27,8 +27,8 @@ public final class Kv {
     this.progress = progress;
   }
 
-  /// Measures writes and reads through a cluster member. It compares this build with three peers
-  /// and with a second cluster of this build.
+  /// Measures writes and reads through a client and through a member. It compares this build with
+  /// its peers, with the [Floor], and with a second cluster of this build.
   public static List<Row> store(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     Kv kv = new Kv(dcore, progress);
@@ -37,8 +37,8 @@ public final class Kv {
     // measurement noise. The control runs last, furthest from the first cluster, so that it shows
     // the worst case of drift in the machine's speed.
     Dcore control = dcore.in(dcore.scratch().resolve("control"));
-    entries.add(new Entry(PublishedRaces.CONTROL, KvKind.DCORE, control));
-    Comparison comparison = stores -> new PublishedRaces(stores, extent, progress).store();
+    entries.add(new Entry(PublishedRaces.CONTROL, KvKind.CLIENT, control));
+    Comparison comparison = stores -> new PublishedRaces(stores, extent, progress).store(dcore);
     return kv.run(entries, KvContender.FEW_KEYS, comparison);
   }
 

@@ -8,13 +8,14 @@ import java.util.Locale;
 /// The stores and queues that the benchmarks compare. Each constant stands for a kind of server and
 /// the client that accesses it.
 public enum KvKind {
-  DCORE("ours"),
+  /// Our store through a member without a replica.
+  DCORE("member"),
   ETCD("etcd"),
   ZOOKEEPER("ZooKeeper"),
   JRAFT("SOFAJRaft"),
   AERON("Aeron Cluster"),
   /// Our store through a remote client.
-  CLIENT("our client"),
+  CLIENT("ours"),
   /// Our store through etcd's API and jetcd.
   ETCD_API("ours"),
   /// Like [#ETCD_API], with mutual TLS to the client and between the servers.

@@ -46,13 +46,13 @@ public final class KvSystem implements AutoCloseable {
   public void start() throws TestbedFailed, InterruptedException {
     for (int node : allNodes) {
       if (!running.containsKey(node)) {
-        String name = place.kind().title() + " n" + node;
+        String name = place.kind().word() + " n" + node;
         Path log = place.home().resolve("n" + node + ".out");
         running.put(node, Child.start(name, servers.command(node), log));
       }
     }
     Child.await(
-        "a leader of " + place.kind().title(),
+        "a leader of " + place.kind().word(),
         Agent.START_MAX,
         running.values(),
         () -> {
@@ -74,7 +74,7 @@ public final class KvSystem implements AutoCloseable {
   private Child running(int node) {
     Child server = running.get(node);
     if (server == null) {
-      throw new IllegalStateException(place.kind().title() + " n" + node + " is not running");
+      throw new IllegalStateException(place.kind().word() + " n" + node + " is not running");
     }
     return server;
   }
@@ -88,7 +88,7 @@ public final class KvSystem implements AutoCloseable {
   /// time, because the load on another system may starve these servers of CPU.
   public int leader() throws TestbedFailed, InterruptedException {
     return Child.await(
-        "a leader of " + place.kind().title(),
+        "a leader of " + place.kind().word(),
         ELECTION_MAX,
         running.values(),
         () -> {

@@ -23,7 +23,7 @@ public final class MemberClient implements KvClient {
   /// @param servers the connection details, in this order: a data directory for this node, the
   ///   servers' addresses, the separator `=`, and the ids of the Raft voters
   MemberClient(List<String> servers) throws NodeFailed, InterruptedException {
-    this.node = node(servers, NodeBuilder::clientOf);
+    this.node = node(servers, (builder, _) -> builder.withoutReplica());
     this.keyValues = node.keyValues().bytes();
   }
 

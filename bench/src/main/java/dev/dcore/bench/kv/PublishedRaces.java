@@ -1,10 +1,12 @@
 package dev.dcore.bench.kv;
 
+import dev.dcore.bench.figures.Contender;
 import dev.dcore.bench.figures.Contest;
 import dev.dcore.bench.figures.Contest.Load;
 import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.kv.KvContender.Work;
+import dev.dcore.bench.process.Dcore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,22 +63,28 @@ final class PublishedRaces {
 
   /// Compares the key-value stores. A warm-up takes a minute per system, so each load runs only
   /// against the peers that are fastest under that load. A system is stopped after its last load.
-  List<Row> store() throws InterruptedException {
-    String ours = KvKind.DCORE.title();
+  List<Row> store(Dcore dcore) throws InterruptedException {
+    String ours = KvKind.CLIENT.title();
+    String member = KvKind.DCORE.title();
     String jraft = KvKind.JRAFT.title();
     String aeron = KvKind.AERON.title();
     String zooKeeper = KvKind.ZOOKEEPER.title();
-    compare(WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, CONTROL));
+    try (Floor floor = new Floor(dcore, MANY_IN_FLIGHT)) {
+      compare(
+          WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, member, jraft, aeron, CONTROL), floor);
+    }
     findByTitle(aeron, CONTROL).forEach(KvContender::close);
 
     fill(findByTitle(ours, jraft, zooKeeper));
-    compare(READS, reads(MANY_IN_FLIGHT), findByTitle(ours, jraft));
+    compare(READS, reads(MANY_IN_FLIGHT), findByTitle(ours, member, jraft));
     findByTitle(jraft).forEach(KvContender::close);
 
     for (KvContender contender : findByTitle(zooKeeper)) {
       contender.run(loader -> loader.write(MANY_IN_FLIGHT, extent.time(CATCH_UP)));
     }
-    compare(ONE_WRITE, writes(1), findByTitle(ours, zooKeeper));
+    try (Floor floor = new Floor(dcore, 1)) {
+      compare(ONE_WRITE, writes(1), findByTitle(ours, member, zooKeeper), floor);
+    }
     return rows;
   }
 
@@ -120,10 +128,11 @@ final class PublishedRaces {
     }
   }
 
-  private void compare(Load load, Work work, List<KvContender> participants)
+  private void compare(Load load, Work work, List<KvContender> stores, Contender... others)
       throws InterruptedException {
-    Contest contest = new Contest(extent, progress);
-    rows.addAll(
-        contest.rows(load, participants.stream().map(each -> each.withWorkload(work)).toList()));
+    List<Contender> all = new ArrayList<>();
+    stores.forEach(each -> all.add(each.withWorkload(work)));
+    all.addAll(List.of(others));
+    rows.addAll(new Contest(extent, progress).rows(load, all));
   }
 }

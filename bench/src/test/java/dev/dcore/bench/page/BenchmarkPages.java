@@ -28,7 +28,7 @@ public final class BenchmarkPages {
     Map<Path, String> files = new LinkedHashMap<>();
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put("rates", tables.rates(Contents.RATES));
-    sections.put("start", tables.firstSeconds(Contents.WRITES));
+    sections.put("start", tables.firstSeconds(Contents.FIRST_WRITES));
     sections.put("features", tables.features());
     sections.put("failover", tables.comparisons(List.of(Contents.FAILOVER), Value::withRange));
     sections.put("overload", tables.comparisons(Contents.OVERLOAD, Value::withRange));

@@ -9,10 +9,17 @@ final class Contents {
   private static final String AERON = "Aeron Cluster";
   private static final String CURATOR = "Curator";
   private static final String ETCD = "etcd";
+  private static final String MEMBER = "member";
+  private static final String FLOOR = "floor";
 
   /// The peer "control" is a second cluster of our own build. It shows how noisy the results are.
-  static final Measurement WRITES =
-      rate("Writes, 256 in flight", "writes, 256 in flight", JRAFT, AERON, "control");
+  private static final Measurement WRITES =
+      rate(
+          "Writes, 256 in flight", "writes, 256 in flight", MEMBER, JRAFT, AERON, FLOOR, "control");
+
+  /// The writes of the systems that run on a JVM.
+  static final Measurement FIRST_WRITES =
+      rate(WRITES.label(), WRITES.load(), JRAFT, AERON, "control");
 
   private static final Measurement JETCD_WRITES =
       rate("Writes through jetcd, 256 in flight", "jetcd, writes, 256 in flight", ETCD);
@@ -25,8 +32,8 @@ final class Contents {
   static final List<Measurement> RATES =
       List.of(
           WRITES,
-          rate("Writes, 1 in flight", "writes, 1 in flight", "ZooKeeper"),
-          rate("Reads, 256 in flight", "reads, 256 in flight", JRAFT),
+          rate("Writes, 1 in flight", "writes, 1 in flight", MEMBER, "ZooKeeper", FLOOR),
+          rate("Reads, 256 in flight", "reads, 256 in flight", MEMBER, JRAFT),
           JETCD_WRITES,
           TLS_WRITES,
           rate("Reads through jetcd, 256 in flight", "jetcd, reads, 256 in flight", ETCD),
