@@ -34,7 +34,6 @@ import java.util.function.Consumer;
 /// and each repetition is called a "start". If a start fails or hangs, the error is reported as a
 /// row of the results, and the suite continues.
 final class Published {
-
   /// A start counts as hung after this multiple of its expected time.
   private static final int TIMEOUT_FACTOR = 4;
 

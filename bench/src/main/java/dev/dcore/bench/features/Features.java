@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 /// The table of features, and their loads. To measure another feature, add a row to [#ALL].
@@ -333,14 +333,15 @@ final class Features {
   private static Operation httpTopic(Turn t) throws Exception {
     var _ = deletedAfter(t);
     String read = "/v1/topic/read?subscriber=reader&wait=20000&topic=" + t.name;
-    AtomicReference<String> progress = new AtomicReference<>("");
+    AtomicLong reader = new AtomicLong();
+    AtomicLong handled = new AtomicLong();
     t.receive(
         () -> {
-          JsonObject page = t.leader.post(read + progress.get(), "");
+          JsonObject page = t.leader.post(read + "&reader=" + reader + "&handled=" + handled, "");
+          reader.set(page.number("reader"));
           for (JsonObject message : page.list("messages")) {
             t.delivered(message.text("body"));
-            progress.set(
-                "&reader=" + page.number("reader") + "&handled=" + message.number("number"));
+            handled.set(message.number("number"));
           }
         });
     return t.delivery(1, (_, text) -> t.leader.post("/v1/topic/publish?topic=" + t.name, text));

@@ -34,7 +34,7 @@ public final class Kv {
     Kv kv = new Kv(dcore, progress);
     List<Entry> entries = new ArrayList<>(kv.entries(PUBLISHED));
     // A second cluster of this build serves as a control: any difference from the first cluster is
-    // measurement noise. The control runs last, furthest from the first cluster, so that it shows
+    // measurement noise. The control runs late, far from the first cluster, so that it shows
     // the worst case of drift in the machine's speed.
     Dcore control = dcore.in(dcore.scratch().resolve("control"));
     entries.add(new Entry(PublishedRaces.CONTROL, KvKind.CLIENT, control));
