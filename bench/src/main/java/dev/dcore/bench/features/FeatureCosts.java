@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Measures [Features] on three agents. A *cell* is one feature with one size of value, through one
@@ -148,15 +149,22 @@ public final class FeatureCosts {
   }
 
   private List<Row> column(String column, int callers) throws TestbedFailed, InterruptedException {
+    // A turn of many commands takes seconds, nearly all for starting JVMs. It is a large sample by
+    // itself, and the size of its values hardly matters.
+    boolean slow = via == Via.COMMAND && callers > 1;
+    List<Cell> chosen =
+        cells.stream()
+            .filter(it -> !slow || it.bytes == selection.sizes(it.feature).getFirst())
+            .toList();
+    int rounds = slow ? 1 : extent.rounds(ROUNDS);
+    int groupSize = slow ? chosen.size() : CELLS_PER_BASELINE;
     Map<Cell, Samples> results = new LinkedHashMap<>();
-    cells.forEach(cell -> results.put(cell, Samples.NONE));
+    chosen.forEach(cell -> results.put(cell, Samples.NONE));
     List<Baseline> baselines = new ArrayList<>(List.of(baseline(callers)));
-    // A turn of many commands takes seconds, and is a large sample by itself.
-    int rounds = via == Via.COMMAND && callers > 1 ? 1 : extent.rounds(ROUNDS);
     for (int round = 0; round < rounds; round++) {
-      for (int from = 0; from < cells.size(); from += CELLS_PER_BASELINE) {
+      for (List<Cell> group : chosen.stream().gather(Gatherers.windowFixed(groupSize)).toList()) {
         Map<Cell, Double> times = new LinkedHashMap<>();
-        for (Cell cell : cells.subList(from, Math.min(cells.size(), from + CELLS_PER_BASELINE))) {
+        for (Cell cell : group) {
           Samples earlier = Objects.requireNonNull(results.get(cell));
           try {
             if (earlier.error() == null) {

@@ -74,6 +74,8 @@ final class Leader implements AutoCloseable {
 
   private List<String> command(String words, String... arguments) {
     List<String> command = dcore.command(words.split(" ", -1));
+    // Dozens of starting JVMs must not starve the agents into an election.
+    command.addFirst("nice");
     command.add("--data-dir=" + home);
     command.addAll(List.of(arguments));
     return command;
