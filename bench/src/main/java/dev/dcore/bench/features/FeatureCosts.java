@@ -39,7 +39,7 @@ public final class FeatureCosts {
   private static final int CELLS_PER_BASELINE = 7;
 
   /// The length of each interface's warm-up, in turns.
-  private static final int WARM_UP_TURNS = 150;
+  private static final int WARM_UP_TURNS = 125;
 
   private record Cell(Feature feature, int bytes) {
     String title() {

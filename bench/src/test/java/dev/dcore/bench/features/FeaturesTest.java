@@ -10,6 +10,7 @@ import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,7 @@ class FeaturesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    InetSocketAddress admin = new InetSocketAddress("127.0.0.1", 0);
+    InetSocketAddress admin = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     agent = Agent.start(Node.builder().name("n1").voters(), directory, admin);
     client = DcoreClient.connect(directory);
     leader = new Leader(new Dcore(Path.of(".."), "java", "", directory), directory);
