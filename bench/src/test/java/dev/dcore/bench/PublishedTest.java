@@ -37,6 +37,15 @@ class PublishedTest {
   }
 
   @Test
+  void aSelectionOfFeaturesCannotReplaceTheSavedTable() {
+    BenchCommand command = new BenchCommand();
+    new CommandLine(command).parseArgs("features", "--turn", "50ms", "--report", "results");
+
+    CommandFailed failure = assertThrows(CommandFailed.class, command::call);
+    assertEquals(2, failure.exitCode());
+  }
+
+  @Test
   void aPartThatThrowsGivesARowWithItsError() throws InterruptedException {
     List<Row> rows =
         Published.runWithTimeout(

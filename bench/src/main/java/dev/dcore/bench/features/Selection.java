@@ -1,6 +1,7 @@
 package dev.dcore.bench.features;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.SpanConverter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ public final class Selection {
   @Option(
       names = "--turn",
       paramLabel = "TIME",
+      converter = SpanConverter.class,
       description = "For features: the length of a turn (default: 200ms). The warm-up scales too.")
   private Duration turn = TURN;
 
