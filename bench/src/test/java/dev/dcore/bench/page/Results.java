@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the JSON results that `dcore bench descriptions --report` saved. They use these terms:
+/// Reads the JSON results that `dcore bench all --report` saved. They use these terms:
 ///
 /// - A *part* is one benchmark of the suite.
 /// - A *figure* is a measured quantity. A part has one row per figure.
@@ -89,6 +89,20 @@ record Results(Map<String, Object> parts) {
         .filter(
             prefix -> descriptions.stream().filter(other -> other.startsWith(prefix)).count() == 1)
         .toList();
+  }
+
+  /// Returns the distinct values of a field in all rows, in order.
+  List<String> distinct(String field) {
+    return field(field).toList();
+  }
+
+  /// Returns what a row of the table of features needs, or an empty string.
+  String needs(String feature) {
+    return rows()
+        .filter(row -> feature.equals(row.get("row")) && row.get("needs") != null)
+        .map(row -> String.valueOf(row.get("needs")))
+        .findFirst()
+        .orElse("");
   }
 
   List<String> errors() {
