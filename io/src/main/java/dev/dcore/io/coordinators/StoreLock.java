@@ -44,6 +44,11 @@ final class StoreLock extends Lock {
   /// the semaphore's queue at once, and keep it busy.
   private static final long GATE_WAIT_NANOS = 1_000_000_000L;
 
+  /// A semaphore's caller with less time left than this polls for a free permit instead of queuing.
+  private static final long BRIEF_WAIT_NANOS = 100_000_000;
+
+  private static final long BRIEF_POLL_NANOS = 10_000_000;
+
   private static final Duration WAIT_MAX = Duration.ofSeconds(4);
 
   /// A caller keeps waiting past its timeout while the lock looks free. It gives up once the local
@@ -167,10 +172,33 @@ final class StoreLock extends Lock {
   SessionGrant acquireBy(long deadline) throws KvStoreFailed, InterruptedException {
     try (LocalQueues.Turn turn = loop.callers().join(id(), isExclusive())) {
       awaitAdmission(turn, deadline);
+      if (gate != null && deadline - BRIEF_WAIT_NANOS < System.nanoTime()) {
+        awaitFreePermit(turn, deadline);
+      }
       SessionGrant grant = acquire(turn, deadline);
       turn.granted();
       loop.holders().acquired(grant.holding());
       return grant;
+    }
+  }
+
+  /// Waits outside the store's queue. A caller that gives up leaves its key there for another round
+  /// trip, and a stream of such keys would make a semaphore look full while nobody holds it.
+  private void awaitFreePermit(LocalQueues.Turn turn, long deadline)
+      throws KvStoreFailed, InterruptedException {
+    turn.entered();
+    while (true) {
+      List<KvItem> keys = someKeys(turn);
+      // Only the queue can tell whose number of permits is wrong.
+      if (keys.size() < queue.permits
+          || keys.stream().anyMatch(each -> !Names.text(each.key()).startsWith(peerPrefix()))) {
+        return;
+      }
+      long leftNanos = deadline - System.nanoTime();
+      if (leftNanos <= 0) {
+        throw heldByOthers();
+      }
+      Thread.sleep(Duration.ofNanos(Math.min(leftNanos, BRIEF_POLL_NANOS)));
     }
   }
 
@@ -241,6 +269,12 @@ final class StoreLock extends Lock {
   }
 
   private boolean isFree(LocalQueues.Turn turn) throws KvStoreFailed, InterruptedException {
+    long awaited = someKeys(turn).stream().filter(it -> queue.awaited().contains(it.key())).count();
+    return awaited + (queue.isExclusive() ? turn.ahead(queue.permits) : 0) < queue.permits;
+  }
+
+  /// Reads as many of the queue's keys as there are permits.
+  private List<KvItem> someKeys(LocalQueues.Turn turn) throws KvStoreFailed, InterruptedException {
     // Scan in descending order to find writers first: their keys sort after the readers' keys.
     KvQuery scan =
         new KvQuery.Scan(KeyRange.ofPrefix(Bytes.utf8(queue.rootPrefix)), queue.permits, true, 0);
@@ -249,11 +283,7 @@ final class StoreLock extends Lock {
       throw storeUnavailable(null);
     }
     try {
-      return StoreCalls.await(answer, KvAnswer.Found.class).items().stream()
-                  .filter(item -> queue.awaited().contains(item.key()))
-                  .count()
-              + (queue.isExclusive() ? turn.ahead(queue.permits) : 0)
-          < queue.permits;
+      return StoreCalls.await(answer, KvAnswer.Found.class).items();
     } catch (KvStoreFailed e) {
       throw e.code().isDenial() ? e : storeUnavailable(String.valueOf(e.getMessage()));
     }

@@ -61,6 +61,40 @@ class SemaphoreTest {
     assertTrue(ratio >= 0.7, "the ratio is " + ratio);
   }
 
+  /// Two permits that are held for 10 ms can be granted 100 times in half a second.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 120})
+  void callersThatGiveUpDoNotKeepThePermitsIdle(int waitMillis) throws Exception {
+    LocalCluster cluster = LocalCluster.start(3).awaitHealthy();
+    long _ = nanosOfRounds(i -> cluster.node(1 + i % 3).locks().lock("own" + i), 1);
+    long end = Simulated.nanos() + 700_000_000;
+    AtomicInteger grants = new AtomicInteger();
+    List<Future<?>> callers = new ArrayList<>();
+    for (int i = 0; i < 90; i++) {
+      Lock semaphore = cluster.node(1 + i % 3).locks().semaphore("s", 2);
+      callers.add(
+          start(
+              () -> {
+                while (Simulated.nanos() < end) {
+                  try (Grant _ = semaphore.acquire(Duration.ofMillis(waitMillis))) {
+                    grants.addAndGet(Simulated.nanos() > end - 500_000_000 ? 1 : 0);
+                    hold();
+                  } catch (NotGranted _) {
+                    Thread.sleep(1);
+                  }
+                }
+                return true;
+              }));
+      Thread.sleep(Duration.ofNanos(100_000));
+    }
+    for (Future<?> caller : callers) {
+      caller.get();
+    }
+
+    assertTrue(grants.get() >= 20, grants + " grants");
+    assertEquals(2, holdersMax.get());
+  }
+
   @Test
   void waitersOfAllProgramsAreServedInArrivalOrder() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);

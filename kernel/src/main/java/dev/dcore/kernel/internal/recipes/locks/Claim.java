@@ -345,15 +345,14 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private void onReleased(long nowNanos, byte[] key, Effects<HolderEffect> effects) {
     if (rank != null && state == State.WAITING) {
       rank.remove(key);
+      // This news can overtake the watch's report that the contender's own key was deleted.
+      watchVouches = false;
       onRankChanged(nowNanos, rank, effects);
     } else if (rank != null && (state == State.ENQUEUING || state == State.READING)) {
       rank.exclude(key);
     }
   }
 
-  /// A local release can admit the contender before its watch reports that its own key was deleted.
-  /// Fewer than `permits` keys of other programs were ahead by then, so the deletion has the same
-  /// effect as that of a holder's key.
   private void onRankChanged(long nowNanos, Rank ahead, Effects<HolderEffect> effects) {
     if (ahead.blocks()) {
       return;
