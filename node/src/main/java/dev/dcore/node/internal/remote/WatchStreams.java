@@ -410,7 +410,13 @@ final class WatchStreams {
 
     private void resume(KvWatch rest) {
       try {
-        attach(connect(rest, options));
+        Stream opened = connect(rest, options);
+        if (opened.position < rest.from() - 1) {
+          // This may be a new store, whose first changes the watch would skip.
+          opened.events.close();
+          throw lost("the store is behind the watch", null);
+        }
+        attach(opened);
       } catch (IOException | RuntimeException e) {
         synchronized (WatchStreams.this) {
           fail(e);

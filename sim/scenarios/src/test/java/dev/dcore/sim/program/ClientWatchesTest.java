@@ -119,9 +119,10 @@ final class ClientWatchesTest {
     Thread.sleep(SETTLE);
 
     int kept = 0;
-    KvUpdate next;
-    while ((next = pair.getLast().poll(PATIENCE)) instanceof KvUpdate.Changes) {
+    KvUpdate next = pair.getLast().poll(PATIENCE);
+    while (next instanceof KvUpdate.Changes) {
       assertEquals(written.get(kept++), next.revision());
+      next = pair.getLast().poll(PATIENCE);
     }
     assertInstanceOf(KvUpdate.Resync.class, next);
     assertTrue(kept > 0 && kept < 30, kept + " changes");
@@ -147,6 +148,29 @@ final class ClientWatchesTest {
       assertEquals(written, seen);
       assertNull(watch.poll(SETTLE));
     }
+  }
+
+  @Test
+  void aWatchEndsInsteadOfResumingOnANewStore() throws Exception {
+    List<AdminClient> agents = new ArrayList<>(List.of(agent));
+    client = DcoreClient.of(() -> List.copyOf(agents));
+    List<UpdateWatch> pair = sharing(2);
+    List<Long> written = write(40, LARGE_BYTES);
+    assertEquals(written, take(pair.getFirst(), 40));
+    Node other =
+        Node.builder()
+            .name("other")
+            .bind("127.0.0.1:0")
+            .expect(1)
+            .dataDirectory(Files.createTempDirectory("other"))
+            .admin()
+            .start();
+    other.keyValues().put("w/key", "new");
+    agents.set(0, admin(other));
+    cluster.kill(1);
+
+    assertTrue(take(pair.getLast(), 40).size() < 40);
+    assertTrue(pair.getLast().isClosed());
   }
 
   /// A watch that left a stream could resume on another agent's data without noticing.
