@@ -140,7 +140,7 @@ class QueueLinesTest {
       Dcore.Ended ended = put(lines(900), "cut", "--agent", address, "--token-file=" + token);
 
       ended.is(1, "and then: it is not known whether it was done: the next ");
-      String[] numbers = ended.err().split("\\D+");
+      String[] numbers = ended.err().split("\\D+", -1);
       int added = Integer.parseInt(numbers[1]);
       assertTrue(added < 400 && added + Integer.parseInt(numbers[2]) >= 400, ended.err());
       assertEquals(lines(added), stored("cut"));

@@ -21,9 +21,11 @@ public sealed interface QueueAnswer {
   ///   or if there is no next job
   /// @param combines whether the store has executed any acknowledgement in the take. If false, the
   ///   worker must send it again as a separate command
+  /// @param keepsPlaces whether the store can return a job that never started to its place
   /// @hidden
   @Internal
-  record Taken(long nowNanos, List<QueuedJob> jobs, long nextNanos, boolean combines)
+  record Taken(
+      long nowNanos, List<QueuedJob> jobs, long nextNanos, boolean combines, boolean keepsPlaces)
       implements QueueAnswer {
     public Taken {
       jobs = List.copyOf(jobs);

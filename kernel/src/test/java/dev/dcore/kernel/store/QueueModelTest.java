@@ -60,7 +60,9 @@ class QueueModelTest {
             ARRAY.matcher(expected.toString()).replaceAll(""),
             ARRAY.matcher(answer.toString()).replaceAll(""),
             "seed " + seed + ", " + command);
-        if (answer instanceof QueueAnswer.Taken(long _, List<QueuedJob> given, long _, boolean _)) {
+        if (answer
+            instanceof
+            QueueAnswer.Taken(long _, List<QueuedJob> given, long _, boolean _, boolean _)) {
           taken.addAll(given);
         }
       }
@@ -142,7 +144,7 @@ class QueueModelTest {
             .toList();
     given.forEach(this::set);
     long next = given.isEmpty() && !live.isEmpty() ? live.getFirst().dueNanos() : 0;
-    return new QueueAnswer.Taken(now, given, next, combines);
+    return new QueueAnswer.Taken(now, given, next, combines, false);
   }
 
   private List<QueuedJob> with(long number) {

@@ -50,7 +50,7 @@ public final class QueueSamples {
     QueueAnswer.Counts counts = new QueueAnswer.Counts("jobs", 1, 2, 3, 4, true, 0, 0);
     Map<String, QueueAnswer> all = new LinkedHashMap<>();
     all.put("added", new QueueAnswer.Added(300, true));
-    all.put("taken", new QueueAnswer.Taken(SECOND, List.of(JOB, JOB), 2 * SECOND, false));
+    all.put("taken", new QueueAnswer.Taken(SECOND, List.of(JOB, JOB), 2 * SECOND, false, false));
     all.put("changed", new QueueAnswer.Changed(3));
     all.put("jobs", new QueueAnswer.Jobs(SECOND, List.of(JOB, JOB), BODY));
     var heldBack = new QueuedJob(300, "", BODY, 0, 5, SECOND, SECOND, 0, "ann", true, 0);

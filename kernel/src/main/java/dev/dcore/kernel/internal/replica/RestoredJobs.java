@@ -51,7 +51,7 @@ final class RestoredJobs {
                       instanceof QueueCommand.Take take
               ? GrantDelay.endNanos(state.reader(), take.nanos())
               : 0;
-      var none = new QueueAnswer.Taken(nowNanos, List.of(), endNanos, false);
+      var none = new QueueAnswer.Taken(nowNanos, List.of(), endNanos, false, false);
       return nowNanos < endNanos
           ? new ClientReply.Answered(state.position(), QueueMessages.ANSWERS.encode(none))
           : null;

@@ -109,7 +109,7 @@ class RestoredJobsTest {
     long end = 3 * GrantDelay.NANOS_MIN;
     assertNull(early(new QueueCommand.Put("q", "", new byte[1], 0, 5), 0));
     assertEquals(
-        new QueueAnswer.Taken(end - 1, List.of(), end, false),
+        new QueueAnswer.Taken(end - 1, List.of(), end, false, false),
         QueueMessages.ANSWERS.decode(((ClientReply.Answered) early(take, end - 1)).result()));
     assertNull(early(take, end));
   }

@@ -129,10 +129,11 @@ public final class QueueMessages {
                   .list(2, JOB, QueueAnswer.Taken::jobs)
                   .number(3, QueueAnswer.Taken::nextNanos)
                   .flag(4, QueueAnswer.Taken::combines)
+                  .flag(5, QueueAnswer.Taken::keepsPlaces)
                   .build(
                       in ->
                           new QueueAnswer.Taken(
-                              in.number(1), in.list(2, JOB), in.number(3), in.flag(4))))
+                              in.number(1), in.list(2, JOB), in.number(3), in.flag(4), in.flag(5))))
           .add(
               3,
               QueueAnswer.Changed.class,

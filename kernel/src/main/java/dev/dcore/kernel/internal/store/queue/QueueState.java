@@ -356,7 +356,7 @@ public final class QueueState {
     long fromNanos = GrantDelay.jobsFromNanos(state, take.nanos());
     if (now < fromNanos
         && jobs.stream().anyMatch(job -> job.number() < state.era() || job.hasKey())) {
-      return new QueueAnswer.Taken(now, List.of(), fromNanos, combines);
+      return new QueueAnswer.Taken(now, List.of(), fromNanos, combines, keepsPlaces());
     }
     for (QueuedJob job : jobs) {
       QueuedJob taken = job.taken(TokenOrigin.token(state), after(now, Math.max(1, take.nanos())));
@@ -364,7 +364,11 @@ public final class QueueState {
       takenJobs.add(taken);
     }
     return new QueueAnswer.Taken(
-        now, takenJobs, takenJobs.isEmpty() ? earliestDueNanos(queue) : 0, combines);
+        now, takenJobs, takenJobs.isEmpty() ? earliestDueNanos(queue) : 0, combines, keepsPlaces());
+  }
+
+  private boolean keepsPlaces() {
+    return StoreVersion.of(state) >= StoreVersion.JOB_PLACE_KEPT;
   }
 
   /// Returns the earliest due time among the jobs that have attempts left, or 0 if there are none.
@@ -405,7 +409,7 @@ public final class QueueState {
   QueueAnswer giveBack(QueueCommand.GiveBack back) {
     long due = after(state.nowNanos(), back.delayNanos());
     // The job was the first when it was taken, and it started no later than it was due then.
-    boolean first = back.keepsPlace() && StoreVersion.of(state) >= StoreVersion.JOB_PLACE_KEPT;
+    boolean first = back.keepsPlace() && keepsPlaces();
     return change(
         back.queue(),
         back.number(),

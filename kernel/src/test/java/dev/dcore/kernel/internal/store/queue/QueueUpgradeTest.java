@@ -24,7 +24,8 @@ class QueueUpgradeTest {
 
   @Test
   void theAcknowledgementInATakeAndItsAnswerArePinned() {
-    byte[] answer = QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 2, true));
+    byte[] answer =
+        QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 2, true, false));
 
     assertEquals(
         "020a01711001188094ebdc03200328043001", HexFormat.of().formatHex(take(3, 4, true)));
@@ -59,7 +60,8 @@ class QueueUpgradeTest {
 
   @ParameterizedTest
   @CsvSource({"7, true, false", "8, true, true", "8, false, false"})
-  void aJobKeepsItsPlaceIfTheVersionAllowsIt(int version, boolean asked, boolean keepsPlace) {
+  void aJobKeepsItsPlaceIfTheVersionAllowsIt(int version, boolean asked, boolean keepsPlace)
+      throws Exception {
     jobs.allow(version);
     long first = jobs.put(1, "a", 1);
     long second = jobs.put(1, "b", 1);
@@ -68,6 +70,7 @@ class QueueUpgradeTest {
     assertEquals(1, jobs.changed(3, new QueueCommand.GiveBack("q", first, receipt, 0, asked)));
 
     assertEquals(keepsPlace ? first : second, jobs.take(4, 1, 10).getFirst().number());
+    assertEquals(version == 8, taken(jobs.execute(5, take(0, 0, false)).result()).keepsPlaces());
   }
 
   @Test

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The handler may keep running after its transaction, and may even wait for that next job. The job
 /// therefore returns to its place unless the handler ends within [#HOLD_MAX]. A worker takes early
-/// only if its previous handler did end that soon.
+/// only if its previous handler did end that soon, and the store can return a job to its place.
 final class EarlyTake {
   /// How long after the answer to its first commit a handler may keep the next job from other
   /// workers. A handler that runs longer would gain little from saving one commit.
@@ -70,7 +70,7 @@ final class EarlyTake {
   private CompletableFuture<KvAnswer.Decided> commitAndTake(Call call, Commit commit) {
     CompletableFuture<KvAnswer.Decided> decided = commit.get();
     CompletableFuture<List<TakenJob>> jobs = new CompletableFuture<>();
-    if (!closed.getAsBoolean() && reserve(call, jobs)) {
+    if (queues.keepsPlaces && !closed.getAsBoolean() && reserve(call, jobs)) {
       // After a failure, the worker falls back on an ordinary take.
       var _ =
           CompletableFuture.completedFuture(call.queue)

@@ -46,6 +46,9 @@ public final class Queues implements JobPort {
   private final Watcher watcher;
   private final Map<String, WaitQueue> waitQueues = new ConcurrentHashMap<>();
 
+  /// [QueueAnswer.Taken#keepsPlaces] of the latest take.
+  volatile boolean keepsPlaces;
+
   /// The line of local workers that wait on one queue. The worker that holds the lock watches the
   /// queue.
   private static final class WaitQueue {
@@ -107,8 +110,7 @@ public final class Queues implements JobPort {
       throws DcoreException {
     QueueCommand.Take take =
         new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility), 0, 0, agent != null);
-    List<TakenJob> first =
-        TakenJob.allOf(queue, Failures.join(machine.submit(take, QueueAnswer.Taken.class)));
+    List<TakenJob> first = TakenJob.allOf(queue, Failures.join(submitTake(take)));
     if (!first.isEmpty() || !wait.isPositive()) {
       return first;
     }
@@ -147,8 +149,7 @@ public final class Queues implements JobPort {
   }
 
   private CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> tryTake(QueueCommand.Take take) {
-    return machine
-        .submit(take, QueueAnswer.Taken.class)
+    return submitTake(take)
         .thenApply(
             taken ->
                 new StoreWaiter.Answer<>(
@@ -156,6 +157,16 @@ public final class Queues implements JobPort {
                     !taken.jobs().isEmpty(),
                     taken.nowNanos(),
                     taken.nextNanos()));
+  }
+
+  private CompletableFuture<QueueAnswer.Taken> submitTake(QueueCommand.Take take) {
+    return machine
+        .submit(take, QueueAnswer.Taken.class)
+        .thenApply(
+            taken -> {
+              keepsPlaces = taken.keepsPlaces();
+              return taken;
+            });
   }
 
   private CompletableFuture<Boolean> isDue(String queue) {
@@ -169,9 +180,7 @@ public final class Queues implements JobPort {
   /// Takes the next job if one is due.
   CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
     var take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility));
-    return machine
-        .submit(take, QueueAnswer.Taken.class)
-        .thenApply(taken -> TakenJob.allOf(queue, taken));
+    return submitTake(take).thenApply(taken -> TakenJob.allOf(queue, taken));
   }
 
   @Override
@@ -179,7 +188,7 @@ public final class Queues implements JobPort {
     long nanos = NANOSECONDS.convert(visibility);
     var take =
         new QueueCommand.Take(ack.queue(), 1, nanos, ack.number(), ack.taken(), agent != null);
-    var reply = machine.submit(take, QueueAnswer.Taken.class);
+    var reply = submitTake(take);
     // A store that was just restored may execute only the take.
     return new Polled(
         reply.thenCompose(

@@ -52,7 +52,7 @@ class QueuesTest implements StorePort, JobPort {
     commands.add(take.ack().isPresent() ? "both" : "take");
     assertTrue(take.needsAudit(), "each take needs an audit");
     return CompletableFuture.completedFuture(
-        QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 0, combines)));
+        QueueMessages.ANSWERS.encode(new QueueAnswer.Taken(1, List.of(), 0, combines, false)));
   }
 
   @Override
