@@ -178,7 +178,7 @@ final class ClaimTest {
     assertEquals(List.of(), done);
 
     step(new HolderInput.Released(peer(1)));
-    assertEquals(List.of("held"), done);
+    assertEquals(List.of("read", "held"), done);
   }
 
   @Test
