@@ -1,6 +1,7 @@
 package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.internal.base.Bytes.utf8;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(InSimulator.class)
 final class ClientWatchesTest {
   private static final Duration SETTLE = Duration.ofSeconds(3);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Pattern WATCHES =
       Pattern.compile("dcore_table_used\\{[^}]*table=\"watches\"[^}]*} (\\d+)");
 

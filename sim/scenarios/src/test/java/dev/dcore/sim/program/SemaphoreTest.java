@@ -1,5 +1,6 @@
 package dev.dcore.sim.program;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -43,7 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class SemaphoreTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int CALLERS = 32;
   private static final int ROUNDS = 12;
 
