@@ -73,8 +73,10 @@ class ReleasedManualIT {
               "example orders",
               "example webhooks"));
 
-  /// Options that are gone on purpose. The changelog says what to do instead.
-  private static final List<String> REMOVED_OPTIONS = List.of("--guided", "--forks");
+  /// Options that are gone on purpose, from all commands or from the named one. The changelog says
+  /// what to do instead.
+  private static final List<String> REMOVED_OPTIONS =
+      List.of("--guided", "--forks", "bench --curve", "bench --peer", "bench --real");
 
   private static final Pattern COMMAND =
       Pattern.compile("(?ms)^#+ dcore ([a-z -]+)\n+```text\n(.*?)^```");
@@ -182,7 +184,8 @@ class ReleasedManualIT {
       for (MatchResult option : OPTION.matcher(command.group(2)).results().toList()) {
         for (String negation : List.of("", "no-")) {
           String name = option.group(1).replace("[no-]", negation).replace("[", "");
-          if (!REMOVED_OPTIONS.contains(name)) {
+          if (!REMOVED_OPTIONS.contains(name)
+              && !REMOVED_OPTIONS.contains(command.group(1) + " " + name)) {
             lines.add("./dcore " + command.group(1) + " " + name);
           }
         }
