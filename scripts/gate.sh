@@ -12,7 +12,7 @@ computing_tags='slow & !(static | real-time | soak-only)'
 
 # Every file of this commit has passed the formatter and the linter. Any later commit that has passed
 # `check static` may replace it, which shortens that phase.
-lint_baseline=badd4c19c
+lint_baseline=4fefaa426
 
 # The product's scenarios start no process and have no limit on the real clock but JUnit's, so they
 # pass however little of a core they get. `[^E]` leaves out EngineMutantsTest, which starts JVMs.
