@@ -5,7 +5,6 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.cluster.AgentPorts;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
@@ -85,9 +84,7 @@ final class AgentChecks {
   }
 
   private static boolean isDenial(IOException failure) {
-    return failure instanceof AdminClient.Refused refused
-        && (refused.code() == ErrorCode.PERMISSION_DENIED
-            || refused.code() == ErrorCode.UNAUTHENTICATED);
+    return failure instanceof AdminClient.Refused refused && refused.code().isDenial();
   }
 
   /// Compares the agents' responses, and returns all findings.
