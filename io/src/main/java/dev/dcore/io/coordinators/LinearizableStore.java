@@ -134,12 +134,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
     return newQueueLock(
         name,
         StoreLock.Queue.ofPermits(Names.prefix("permits", name), permits),
-        exclusiveQueue("gate", name));
-  }
-
-  private StoreLock exclusiveQueue(String kind, String name) {
-    String prefix = Names.prefix(kind, name);
-    return newQueueLock(name, new StoreLock.Queue(prefix, prefix, prefix, 1), null);
+        newQueueLock(name, StoreLock.Queue.ofGate(Names.prefix("gate", name)), null));
   }
 
   private StoreLock newQueueLock(String name, StoreLock.Queue queue, @Nullable StoreLock gate) {
@@ -149,7 +144,8 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// Returns the election with this name, without entering it. It is independent of the lock with
   /// the same name.
   public Election election(String name) {
-    Lock candidates = exclusiveQueue("election", name);
+    String prefix = Names.prefix("election", name);
+    Lock candidates = newQueueLock(name, new StoreLock.Queue(prefix, prefix, prefix, 1), null);
     return new Election() {
       @Override
       public Lock lock() {

@@ -84,6 +84,9 @@ final class ProtocolRunner {
   /// The [Claim#blockerKey] of a claim that has to wait. Set before [#grantedAtOnce] completes.
   volatile byte @Nullable [] blockerKey;
 
+  /// A claim's [Claim#sawEmptyGate]. Set before [#grantedAtOnce] completes.
+  volatile boolean sawEmptyGate;
+
   /// Whether a local successor may begin before the store has deleted this holder's key. It may not
   /// if one of this holder's writes can still arrive.
   volatile boolean mayHandOver = true;
@@ -148,6 +151,7 @@ final class ProtocolRunner {
       case HolderEffect.Held(long number) -> {
         if (protocol instanceof Claim claim) {
           fence = claim.fence();
+          sawEmptyGate = claim.sawEmptyGate();
         }
         held.complete(number);
         grantedAtOnce.complete(true);
@@ -160,6 +164,7 @@ final class ProtocolRunner {
       case HolderEffect.Waits _ -> {
         if (protocol instanceof Claim claim) {
           blockerKey = claim.blockerKey();
+          sawEmptyGate = claim.sawEmptyGate();
         }
         grantedAtOnce.complete(false);
       }

@@ -27,9 +27,11 @@ import org.slf4j.LoggerFactory;
 /// The callers within one program first wait in a local queue ([LocalQueues]), which admits a few
 /// of them at a time to the store's queue. A *turn* is a caller's place in the local queue.
 ///
-/// A program of 0.7 waits for a permit while it holds the semaphore's *gate*, an exclusive lock. It
-/// takes the permit only if nobody else is waiting in the semaphore's queue, so a busy queue would
-/// starve it. A caller that has to wait behind such a program therefore queues at the gate too.
+/// A program of 0.7 checks the number of permits, and waits for a permit, while it holds the
+/// semaphore's *gate*, an exclusive lock. It would miss a key that is created after its check. It
+/// also takes the permit only if nobody else is waiting in the semaphore's queue, so a busy queue
+/// would starve it. A caller that finds such a program at the gate, or has to wait behind one,
+/// therefore queues at the gate too.
 ///
 /// Invariant: an acquisition either returns a grant that was held at that moment, or withdraws its
 /// claim from the queue.
@@ -65,8 +67,8 @@ final class StoreLock extends Lock {
   /// The key of a semaphore's contender contains the number of permits, followed by this separator.
   private static final String PERMITS_SEPARATOR = "of";
 
-  /// Follows the separator, except in the keys of 0.7. Those have a hexadecimal digit there, so
-  /// they sort first.
+  /// Precedes the id in a semaphore's keys and its gate's, except in those of 0.7. Those have a
+  /// hexadecimal digit there, so they sort first.
   private static final String UNGATED = "q";
 
   private final SessionLoop loop;
@@ -96,6 +98,10 @@ final class StoreLock extends Lock {
       return new Queue(prefix + permits + PERMITS_SEPARATOR + UNGATED, prefix, prefix, permits);
     }
 
+    static Queue ofGate(String prefix) {
+      return new Queue(prefix + UNGATED, prefix, prefix, 1);
+    }
+
     /// Returns the queue of a read lock.
     ///
     /// @param writers how many writers may still be ahead of a reader when it gets the lock. A
@@ -113,10 +119,15 @@ final class StoreLock extends Lock {
 
     /// The range of keys that this queue's contenders wait for.
     KeyRange awaited() {
-      // The range from "0" to "g" contains the candidates' hexadecimal ids, but no vacancy holder.
       return ownPrefix.equals(blockerPrefix + VACANCY)
-          ? new KeyRange(Bytes.utf8(blockerPrefix + "0"), Bytes.utf8(blockerPrefix + "g"))
+          ? unmarked()
           : KeyRange.ofPrefix(Bytes.utf8(blockerPrefix));
+    }
+
+    /// The keys whose hexadecimal ids follow no marker: an election's candidates, or the programs
+    /// of 0.7 at a gate.
+    KeyRange unmarked() {
+      return new KeyRange(Bytes.utf8(blockerPrefix + "0"), Bytes.utf8(blockerPrefix + "g"));
     }
 
     /// Whether this queue's contenders exclude each other, as writers do.
@@ -357,9 +368,15 @@ final class StoreLock extends Lock {
     turn.entered();
     boolean granted = false;
     try {
-      if (gate != null && loop.awaitDone(claim.grantedAtOnce, responseDeadline)) {
+      if (gate != null) {
+        if (!loop.awaitDone(claim.grantedAtOnce, responseDeadline)) {
+          throw storeUnavailable(claim.lastError);
+        }
         byte[] blocker = claim.blockerKey;
-        if (blocker != null && isGated(Names.text(blocker)) && !holdsGate) {
+        if (blocker != null) {
+          requireSamePermits(blocker);
+        }
+        if (!holdsGate && meetsLastRelease(gate, claim, responseDeadline)) {
           return null;
         }
       }
@@ -386,17 +403,45 @@ final class StoreLock extends Lock {
     }
   }
 
-  /// Whether a key in this semaphore's queue belongs to a program of 0.7.
-  ///
-  /// @throws IllegalArgumentException if its contender uses another number of permits
-  private boolean isGated(String key) {
+  /// Whether an enqueued claim waits behind a program of 0.7, or one may be at the gate.
+  private boolean meetsLastRelease(StoreLock gate, ProtocolRunner claim, long deadline)
+      throws KvStoreFailed, InterruptedException {
+    byte[] blocker = claim.blockerKey;
+    if (blocker != null && !Names.text(blocker).startsWith(queue.ownPrefix)) {
+      return true;
+    }
+    if (claim.sawEmptyGate || claim.ended.isDone()) {
+      return false;
+    }
+    try {
+      KvQuery scan = new KvQuery.Scan(gate.queue.unmarked(), 1, false, 0);
+      var atGate = StoreCalls.awaitDone(loop.store().ask(scan, ReadLevel.LINEARIZABLE), deadline);
+      if (!StoreCalls.await(atGate, KvAnswer.Found.class).items().isEmpty()) {
+        return true;
+      }
+      // One that has left the gate since the claim's key was created may not have seen that key.
+      for (KvItem each : StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix), deadline)) {
+        if (Names.text(each.key()).indexOf(UNGATED, queue.rootPrefix.length()) < 0) {
+          requireSamePermits(each.key());
+        }
+      }
+      return false;
+    } catch (NotGranted e) {
+      throw e;
+    } catch (KvStoreFailed _) {
+      return true; // The gate is safe in either case, and its claim retries.
+    }
+  }
+
+  /// @throws IllegalArgumentException if the key's contender uses another number of permits
+  private void requireSamePermits(byte[] contender) {
+    String key = Names.text(contender);
     int separator = key.indexOf(PERMITS_SEPARATOR, queue.rootPrefix.length());
     if (separator > 0 && !key.startsWith(peerPrefix())) {
       throw new IllegalArgumentException(
           "others hold %s with %s permits, not %d: use the same number everywhere"
               .formatted(name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
     }
-    return !key.startsWith(queue.ownPrefix);
   }
 
   /// The prefix of the keys of all contenders with this semaphore's number of permits.
@@ -425,6 +470,7 @@ final class StoreLock extends Lock {
         target.awaited(),
         target.permits,
         Bytes.utf8(peerPrefix()),
+        gate == null ? null : gate.queue.unmarked(),
         lease,
         loop.store().guarantees().readsInWrites());
   }

@@ -21,7 +21,6 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -91,9 +90,6 @@ class JavaLocksTest {
   void aTimedWaitEndsSoonAtTheGateOfASemaphore() throws Exception {
     LinearizableStore locks = locks();
     var _ = locks.store().execute(new KvOp.Put(Bytes.utf8("dcore/gate/s/dead"), new byte[0])).get();
-    for (String holder : List.of("dcore/permits/s/2of1-1", "dcore/permits/s/2of1-2")) {
-      var _ = locks.store().execute(new KvOp.Put(Bytes.utf8(holder), new byte[0])).get();
-    }
 
     Future<Boolean> timed = start(() -> locks.semaphore("s", 2).asJavaLock().tryLock(1, SECONDS));
 

@@ -28,8 +28,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -161,6 +164,30 @@ class SemaphoreTest {
     assertEquals(2, holdersMax.get());
   }
 
+  /// The program of 0.7 has found the semaphore idle, and enqueues at any moment of the caller's
+  /// attempt. It takes its permit without another check.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aProgramOfTheLastReleaseThatIsAtTheGateDecidesThePermits(boolean readsInWrites)
+      throws Exception {
+    for (int delayMillis = 5; delayMillis < 150; delayMillis += 10) {
+      MemoryStore memory = new MemoryStore();
+      Lock semaphore =
+          new LinearizableStore(new Distant(memory, readsInWrites), "new").semaphore("s", 2);
+      byte[] gate = Bytes.utf8("dcore/gate/s/7-1");
+      var _ = memory.execute(new KvOp.Put(gate, new byte[0])).get();
+      Future<Grant> caller = start(() -> semaphore.acquire(PATIENCE));
+
+      Thread.sleep(delayMillis);
+      var _ = memory.execute(new KvOp.Put(Bytes.utf8("dcore/permits/s/5of7-2"), gate)).get();
+      var _ = memory.execute(KvOp.Delete.of(gate)).get();
+
+      assertEquals(
+          "others hold s with 5 permits, not 2: use the same number everywhere",
+          assertThrows(ExecutionException.class, caller::get).getCause().getMessage());
+    }
+  }
+
   @Test
   void aLaterWaiterDoesNotShareAWatchThatHasLongBeenSilent() throws Exception {
     MemoryStore memory = new MemoryStore();
@@ -179,11 +206,58 @@ class SemaphoreTest {
     assertFalse(early.isDone());
   }
 
-  private static final class FirstWatchIsSilent implements KvStore {
-    private final KvStore store;
+  private static final class FirstWatchIsSilent extends Forwarding {
     private final AtomicBoolean isFirst = new AtomicBoolean(true);
 
     FirstWatchIsSilent(KvStore store) {
+      super(store);
+    }
+
+    @Override
+    public CompletableFuture<Notices> watch(KvWatch watch) {
+      return super.watch(
+          isFirst.getAndSet(false) ? new KvWatch(KvOp.only(Bytes.utf8("none")), 0) : watch);
+    }
+  }
+
+  /// A store that a command or query reaches after 10 ms.
+  private static final class Distant extends Forwarding {
+    private final Executor later = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+    private final boolean readsInWrites;
+
+    Distant(KvStore store, boolean readsInWrites) {
+      super(store);
+      this.readsInWrites = readsInWrites;
+    }
+
+    @Override
+    public Guarantees guarantees() {
+      Guarantees it = super.guarantees();
+      return new Guarantees(
+          it.reads(),
+          it.transactionStepsMax(),
+          readsInWrites,
+          it.watches(),
+          it.leases(),
+          it.durability());
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> execute(KvMutation command) {
+      return CompletableFuture.completedFuture(command).thenComposeAsync(super::execute, later);
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+      return CompletableFuture.completedFuture(query)
+          .thenComposeAsync(it -> super.ask(it, level), later);
+    }
+  }
+
+  private static class Forwarding implements KvStore {
+    private final KvStore store;
+
+    Forwarding(KvStore store) {
       this.store = store;
     }
 
@@ -209,8 +283,7 @@ class SemaphoreTest {
 
     @Override
     public CompletableFuture<Notices> watch(KvWatch watch) {
-      return store.watch(
-          isFirst.getAndSet(false) ? new KvWatch(KvOp.only(Bytes.utf8("none")), 0) : watch);
+      return store.watch(watch);
     }
 
     @Override

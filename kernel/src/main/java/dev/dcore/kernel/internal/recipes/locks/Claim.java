@@ -103,6 +103,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// @param permits how many contenders may be holders at the same time
   /// @param peerPrefix for a semaphore, the prefix of the keys whose contenders use the same number
   ///   of permits; otherwise empty
+  /// @param gate for a semaphore, the keys that programs of 0.7 create at its gate; otherwise null
   /// @param lease the session's lease
   /// @param looks whether the store can read the queue in the same transaction that creates the key
   public record Place(
@@ -112,6 +113,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       KeyRange ahead,
       int permits,
       byte[] peerPrefix,
+      @Nullable KeyRange gate,
       long lease,
       boolean looks) {
     /// Whether the contender counts the keys ahead of it, instead of waiting for a predecessor.
@@ -193,6 +195,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// since its creation, and has reported no deletion.
   private boolean watchVouches;
 
+  /// Whether the transaction that created this contender's key found no key in [Place#gate].
+  private boolean sawEmptyGate;
+
   /// When the latest enqueue request was sent.
   private long enqueuedNanos;
 
@@ -246,6 +251,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// another number of permits, the key shows that. Otherwise it is the key that sorts first.
   public byte @Nullable [] blockerKey() {
     return rank == null ? null : rank.blocker();
+  }
+
+  public boolean sawEmptyGate() {
+    return sawEmptyGate;
   }
 
   @Override
@@ -386,6 +395,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     List<KvOp> steps = new ArrayList<>();
     steps.add(new KvOp.Put(place.key(), place.value(), place.lease()));
     if (place.looks()) {
+      if (place.gate() != null) {
+        steps.add(new KvOp.Scan(place.gate(), 1, false));
+      }
       int limit = rank == null ? SHORT_QUEUE : place.permits() + SHORT_PERMIT_QUEUE;
       steps.add(new KvOp.Scan(place.ahead(), limit, false));
     }
@@ -507,6 +519,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     if (decided.succeeded()) {
       createRevision = decided.revision();
       if (place.looks()) {
+        sawEmptyGate =
+            place.gate() != null && ((KvAnswer.Found) decided.answers().get(1)).items().isEmpty();
         onQueueRead(nowNanos, (KvAnswer.Found) decided.answers().getLast(), effects);
         if (state != State.ENQUEUING) {
           return;

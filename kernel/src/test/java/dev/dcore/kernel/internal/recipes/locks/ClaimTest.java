@@ -132,7 +132,8 @@ final class ClaimTest {
     KeyRange queue = KeyRange.ofPrefix(Bytes.utf8("q/w/"));
     claim =
         new Claim(
-            new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 1, new byte[0], lease, false),
+            new Claim.Place(
+                OWN, Bytes.utf8("guard"), OWN, queue, 1, new byte[0], null, lease, false),
             0,
             Guarantees.Watches.LATEST_CHANGE);
     claim.step(0, new HolderInput.Begin(), effects::add);
@@ -237,7 +238,8 @@ final class ClaimTest {
     }
     KeyRange queue = KeyRange.ofPrefix(Bytes.utf8("q/"));
     var place =
-        new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 2, Bytes.utf8("q/w/"), lease, true);
+        new Claim.Place(
+            OWN, Bytes.utf8("guard"), OWN, queue, 2, Bytes.utf8("q/w/"), null, lease, true);
     claim = new Claim(place, 0, Watches.EVERY_CHANGE);
     step(new HolderInput.Begin());
   }
@@ -259,7 +261,7 @@ final class ClaimTest {
     KeyRange writers = KeyRange.ofPrefix(Bytes.utf8("q/w/"));
     var place =
         new Claim.Place(
-            key, Bytes.utf8("guard"), new byte[0], writers, 1, new byte[0], lease, true);
+            key, Bytes.utf8("guard"), new byte[0], writers, 1, new byte[0], null, lease, true);
     return new Claim(place, 0, watches);
   }
 

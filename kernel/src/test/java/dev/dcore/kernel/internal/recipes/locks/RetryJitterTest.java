@@ -28,7 +28,15 @@ final class RetryJitterTest {
   void claimsSpreadTheirRetries() {
     Claim.Place place =
         new Claim.Place(
-            Bytes.utf8("q/1"), Bytes.utf8("guard"), new byte[0], QUEUE, 1, new byte[0], 7, true);
+            Bytes.utf8("q/1"),
+            Bytes.utf8("guard"),
+            new byte[0],
+            QUEUE,
+            1,
+            new byte[0],
+            null,
+            7,
+            true);
     assertSpread(() -> new Claim(place, 0, Guarantees.Watches.LATEST_CHANGE));
   }
 
