@@ -23,7 +23,7 @@ public final class BodyParts {
   private final Connection connection;
   private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private boolean complete;
-  private boolean aborted;
+  private volatile boolean aborted;
   private volatile boolean full;
 
   /// Consumes incoming bytes directly on the event loop. Non-null only while a thread waits in
@@ -50,15 +50,20 @@ public final class BodyParts {
     }
   }
 
-  /// Reports that the body was cut short, so that the rest of it will never arrive.
+  /// Reports that nothing more will arrive. Unless the body is complete, it was cut short.
   void abort() {
     lock.lock();
     try {
-      aborted = true;
+      aborted = !complete;
       changed.signal();
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Whether the body was cut short, because the client has disconnected or stalled.
+  public boolean isAborted() {
+    return aborted;
   }
 
   boolean isFull() {

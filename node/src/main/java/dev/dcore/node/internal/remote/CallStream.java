@@ -72,6 +72,8 @@ final class CallStream {
   /// dozen small calls, which would otherwise take two more thread switches.
   private static final int LOOP_WRITE_BYTES_MAX = 8 << 10;
 
+  private static final String CUT_OFF = "the connection broke while the call was running";
+
   private final NodeContext context;
   private final StoreCalls calls;
   private final Server server;
@@ -409,6 +411,9 @@ final class CallStream {
                 (answer, failure) -> {
                   if (failure != null) {
                     onEnded(call, replyTo(id, call, failure), reservedBytes);
+                  } else if (body.isAborted() && calls.undo(call, answer)) {
+                    // The client may still be reading, and must not get what is being reverted.
+                    onEnded(call, new Reply(id, ErrorCode.INDETERMINATE, CUT_OFF), reservedBytes);
                   } else if (answer.length <= reservedBytes + SMALL_BYTES || !isBacklogged()) {
                     onEnded(call, new Reply(id, null, answer), reservedBytes);
                   } else if (call.kind().writes()) {

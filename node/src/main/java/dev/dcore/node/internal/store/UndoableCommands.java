@@ -92,6 +92,18 @@ public final class UndoableCommands {
     return undo != null && undo.appliesTo(command);
   }
 
+  /// Begins to revert a command whose result cannot reach its remote caller.
+  ///
+  /// @return false if no undo applies to the command
+  public boolean undo(String machine, byte[] command, byte[] result) {
+    Undo undo = undos.get(machine);
+    if (undo == null || !undo.appliesTo(command)) {
+      return false;
+    }
+    scheduler.execute(() -> undo.undo(command, result));
+    return true;
+  }
+
   /// Submits a command to which an undo [#applies], or holds it back while another is overdue.
   CompletableFuture<byte[]> submit(String machine, byte[] command) {
     Undo undo = Objects.requireNonNull(undos.get(machine));

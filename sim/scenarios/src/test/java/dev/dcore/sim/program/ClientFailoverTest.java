@@ -14,6 +14,8 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.node.CrdtCounter;
 import dev.dcore.node.CrdtMap;
 import dev.dcore.node.Dcore;
+import dev.dcore.node.Job;
+import dev.dcore.node.JobQueue;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
@@ -103,6 +105,24 @@ final class ClientFailoverTest {
 
     long seconds = Duration.ofNanos(Simulated.nanos() - begun).toSeconds();
     assertTrue(seconds >= 2 && seconds < 5, seconds + " s");
+  }
+
+  @Test
+  void aTakeThatIsAbandonedAtAFrozenAgentCostsTheJobNoAttempt() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3, NodeBuilder::admin);
+    JobQueue<String> queue = clientOf(cluster).queue("mails", String.class);
+    Thread.sleep(Duration.ofSeconds(30)); // The run ends all pauses once, before this time.
+    var _ = queue.put("mail").get();
+    process("n1").pause();
+    var abandoned = queue.take(1, Duration.ofHours(1), Duration.ZERO);
+    assertThrows(DcoreException.class, () -> Dcore.await(abandoned));
+    Thread.sleep(Duration.ofSeconds(1));
+
+    process("n1").resume();
+    Thread.sleep(Duration.ofSeconds(10));
+
+    List<Job<String>> jobs = queue.take(1, Duration.ofHours(1), Duration.ZERO).get();
+    assertEquals(List.of(1), jobs.stream().map(Job::attempt).toList());
   }
 
   @Test

@@ -14,10 +14,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cleans up after a `Take` command that commits after its caller has timed out. Such a command
-/// claims jobs that no worker receives, so this class returns them to their queue. Otherwise each
-/// job would lose an attempt, and stay hidden until its visibility timeout expires. This applies
-/// both to the node's own commands and to those that it submits for clients.
+/// Cleans up after a `Take` that commits after its caller has timed out or disconnected. It claims
+/// jobs that no worker receives, so this class returns them to their queue. Otherwise each job
+/// would lose an attempt, and stay hidden until its visibility timeout expires. This applies both
+/// to the node's own commands and to those that it submits for clients.
 record LateTakes(JobPort port, Scheduler scheduler) implements UndoableCommands.Undo {
   private static final Logger LOG = LoggerFactory.getLogger(LateTakes.class);
 
