@@ -197,8 +197,9 @@ public final class RestoreCommand implements Callable<Integer> {
     Path dataDirectory = localDirectories.getFirst();
     try {
       var options = new RestoreOptions("", revisionMin, List.of(), shortRevisions, notes::add);
-      OfflineRestore.run(backupFile, localDirectories, List.of(), options);
-      BackupReport report = new BackupReport(BackupContents.read(backupFile));
+      BackupContents contents = BackupContents.read(backupFile);
+      OfflineRestore.run(backupFile, contents, localDirectories, List.of(), options);
+      BackupReport report = new BackupReport(contents);
       report.warn();
       long keys = report.contents().store().whole().keys();
       return output.line(
@@ -254,6 +255,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     replaceAll(
         backupFile,
+        content,
         localDirectories,
         members.isEmpty() ? ClusterFile.identities(localDirectories) : List.of(),
         state);
@@ -304,6 +306,7 @@ public final class RestoreCommand implements Callable<Integer> {
     List<NodeId> voters = cluster.nextVoters(directory.path());
     replaceAll(
         backupFile,
+        content,
         cluster.nodes().stream().map(node -> node.directory(directory.path())).toList(),
         voters,
         cluster.state());
@@ -339,10 +342,14 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void replaceAll(
-      Path backupFile, List<Path> dataDirectories, List<NodeId> voters, @Nullable String state)
+      Path backupFile,
+      BackupContents content,
+      List<Path> dataDirectories,
+      List<NodeId> voters,
+      @Nullable String state)
       throws CommandFailed {
     try {
-      OfflineRestore.run(backupFile, dataDirectories, voters, options(state));
+      OfflineRestore.run(backupFile, content, dataDirectories, voters, options(state));
     } catch (IOException e) {
       throw new CommandFailed("the store was not restored: " + e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -18,8 +18,7 @@ public final class BackupFile {
   /// @param keys the number of keys
   public record Summary(long position, long keys) {}
 
-  /// Reads a backup of any format version and verifies every byte. To avoid using any part of a
-  /// damaged file, read it twice: first to verify it, then to load it.
+  /// Reads a backup of any format version and verifies every byte.
   ///
   /// @param chunks called for each chunk of the state, in order, with the writes that restore that
   ///   chunk

@@ -157,15 +157,35 @@ public final class BackupFormat {
   public static Header read(InputStream from, Chunks chunks) throws IOException {
     InputStream buffered = new BufferedInputStream(from, CHUNK_BYTES);
     EtcdTrailer trailer = new EtcdTrailer();
-    DataInputStream in = new DataInputStream(trailer.reading(buffered));
+    Header header = sections(trailer.reading(buffered), chunks);
+    if (!trailer.accepts(buffered)) {
+      throw new IOException("there is data after the end of the backup");
+    }
+    return header;
+  }
+
+  /// Reads one section of a backup that [#read] has verified. It checks the checksums again, but
+  /// not the trailer, whose hash costs more than the rest of the reading.
+  public static void reread(Path file, Section wanted, Chunks chunks) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), CHUNK_BYTES)) {
+      Header _ =
+          sections(
+              in,
+              (section, chunk) -> {
+                if (section == wanted) {
+                  chunks.take(section, chunk);
+                }
+              });
+    }
+  }
+
+  private static Header sections(InputStream from, Chunks chunks) throws IOException {
+    DataInputStream in = new DataInputStream(from);
     try {
       Header header = header(in);
       Reader reader = reader(header, in);
       for (Section section : reader.sections()) {
         reader.section(section, chunks);
-      }
-      if (!trailer.accepts(buffered)) {
-        throw new IOException("there is data after the end of the backup");
       }
       return header;
     } catch (EOFException e) {

@@ -1,7 +1,6 @@
 package dev.dcore.io.internal.loop;
 
 import dev.dcore.io.internal.backup.BackupContents;
-import dev.dcore.io.internal.backup.BackupFile;
 import dev.dcore.io.internal.backup.BackupFormat;
 import dev.dcore.io.internal.backup.RestoreFiles;
 import dev.dcore.io.internal.backup.RestoreOptions;
@@ -55,13 +54,14 @@ public final class OfflineGroup {
 
   private OfflineGroup() {}
 
-  /// Replaces the store of a group's nodes with a backup. Nothing is changed unless the backup is
-  /// intact and none of the nodes is running.
+  /// Replaces the store of a group's nodes with a backup. Nothing is changed if one of the nodes is
+  /// running.
   ///
   /// Normally the nodes must agree on the new era when they first start. They skip that step if two
   /// conditions hold: a single call restored all voters, and the nodes are started with the same
   /// list of voters that was passed to that call.
   ///
+  /// @param contents the result of verifying the backup
   /// @param dataDirectories the nodes' data directories, which are created if necessary. Each node
   ///   keeps its identity
   /// @param voters the group's voters; empty for a node's private store, or if the options name the
@@ -69,9 +69,12 @@ public final class OfflineGroup {
   /// @throws IOException if the restore fails. If a directory was already changed, the message says
   ///   that the restore must be repeated
   public static void restore(
-      Path backup, List<Path> dataDirectories, List<NodeId> voters, RestoreOptions options)
+      Path backup,
+      BackupContents contents,
+      List<Path> dataDirectories,
+      List<NodeId> voters,
+      RestoreOptions options)
       throws IOException, InterruptedException {
-    BackupContents contents = BackupContents.read(backup);
     StoredState.Reader content = contents.store();
     boolean replicated = !voters.isEmpty() || !options.members().isEmpty();
     requireKind(content.whole(), replicated);
@@ -298,7 +301,7 @@ public final class OfflineGroup {
   private static void fill(OrderedBytes bytes, Path backup) {
     bytes.clear();
     try {
-      BackupFile.Summary _ = BackupFile.read(backup, bytes::write);
+      BackupFormat.reread(backup, BackupFormat.Section.STORE, (_, chunk) -> bytes.write(chunk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

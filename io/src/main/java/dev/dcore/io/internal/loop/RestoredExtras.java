@@ -12,7 +12,6 @@ import dev.dcore.kernel.internal.replica.BallotSlots;
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
 import dev.dcore.kernel.persistence.log.LogIdentity;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -95,16 +94,8 @@ final class RestoredExtras {
 
   private static void read(Path backup, BackupMerge merge) throws IOException, MalformedFrame {
     BackupFormat.Entries entries = merge::add;
-    try (InputStream in = Files.newInputStream(backup)) {
-      var _ =
-          BackupFormat.read(
-              in,
-              (section, chunk) -> {
-                if (section == BackupFormat.Section.DATA_TYPES) {
-                  entries.takeAll(chunk);
-                }
-              });
-    }
+    BackupFormat.reread(
+        backup, BackupFormat.Section.DATA_TYPES, (_, chunk) -> entries.takeAll(chunk));
     merge.end();
   }
 

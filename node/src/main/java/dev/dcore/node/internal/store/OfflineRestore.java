@@ -14,13 +14,23 @@ import java.util.List;
 public final class OfflineRestore {
   private OfflineRestore() {}
 
-  /// See [OfflineGroup#restore(Path, List, List, RestoreOptions)].
+  /// Verifies a backup, and restores it. Nothing is changed unless the backup is intact.
   public static void run(
       Path backup, List<Path> dataDirectories, List<NodeId> voters, RestoreOptions options)
       throws IOException, InterruptedException {
-    OfflineGroup.restore(backup, dataDirectories, voters, options);
+    run(backup, BackupContents.read(backup), dataDirectories, voters, options);
+  }
+
+  /// Restores a backup that the caller has verified; see [OfflineGroup#restore].
+  public static void run(
+      Path backup,
+      BackupContents contents,
+      List<Path> dataDirectories,
+      List<NodeId> voters,
+      RestoreOptions options)
+      throws IOException, InterruptedException {
+    OfflineGroup.restore(backup, contents, dataDirectories, voters, options);
     boolean standalone = voters.isEmpty() && options.members().isEmpty();
-    BackupContents contents = standalone ? BackupContents.read(backup) : null;
     for (Path directory : dataDirectories) {
       KeyTimes.forget(directory);
       if (standalone) {
@@ -28,8 +38,7 @@ public final class OfflineRestore {
         DeletedRanges.restored(directory, backup);
       }
       // Otherwise the next start could prefer the kind of keys that the backup does not have.
-      if (contents != null
-          && (contents.hasOnlySharedKeys() || contents.store().whole().keys() > 0)) {
+      if (standalone && (contents.hasOnlySharedKeys() || contents.store().whole().keys() > 0)) {
         StoreChoice.record(directory, contents.hasOnlySharedKeys());
       }
     }

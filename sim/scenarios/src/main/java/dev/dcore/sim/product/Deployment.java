@@ -1,5 +1,6 @@
 package dev.dcore.sim.product;
 
+import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.io.internal.backup.RestoreOptions;
 import dev.dcore.io.internal.disk.PrivateFiles;
 import dev.dcore.io.internal.loop.OfflineGroup;
@@ -319,7 +320,8 @@ final class Deployment {
       Eventually.retry(
           "the restore of " + name + " fails",
           () -> {
-            OfflineGroup.restore(backup, List.of(file(name)), List.of(), options);
+            OfflineGroup.restore(
+                backup, BackupContents.read(backup), List.of(file(name)), List.of(), options);
             return backup;
           });
     }
