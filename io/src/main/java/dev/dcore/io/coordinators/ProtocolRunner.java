@@ -84,8 +84,8 @@ final class ProtocolRunner {
   /// The [Claim#blockerKey] of a claim that has to wait. Set before [#grantedAtOnce] completes.
   volatile byte @Nullable [] blockerKey;
 
-  /// A claim's [Claim#sawEmptyGate]. Set before [#grantedAtOnce] completes.
-  volatile boolean sawEmptyGate;
+  /// A claim's [Claim#hasOnlyPeers]. Set before [#grantedAtOnce] completes.
+  volatile boolean hasOnlyPeers;
 
   /// Whether a local successor may begin before the store has deleted this holder's key. It may not
   /// if one of this holder's writes can still arrive.
@@ -151,7 +151,7 @@ final class ProtocolRunner {
       case HolderEffect.Held(long number) -> {
         if (protocol instanceof Claim claim) {
           fence = claim.fence();
-          sawEmptyGate = claim.sawEmptyGate();
+          hasOnlyPeers = claim.hasOnlyPeers();
         }
         held.complete(number);
         grantedAtOnce.complete(true);
@@ -164,7 +164,7 @@ final class ProtocolRunner {
       case HolderEffect.Waits _ -> {
         if (protocol instanceof Claim claim) {
           blockerKey = claim.blockerKey();
-          sawEmptyGate = claim.sawEmptyGate();
+          hasOnlyPeers = claim.hasOnlyPeers();
         }
         grantedAtOnce.complete(false);
       }

@@ -42,8 +42,8 @@ final class StoreLock extends Lock {
   /// caller that has no timeout would hang silently.
   private static final long WARN_NANOS = 30_000_000_000L;
 
-  /// The minimum wait at a semaphore's gate. Callers with a zero timeout would otherwise return to
-  /// the semaphore's queue at once, and keep it busy.
+  /// The minimum wait at a full semaphore's gate. Callers with a zero timeout would otherwise
+  /// return to the semaphore's queue at once, and keep it busy.
   private static final long GATE_WAIT_NANOS = 1_000_000_000L;
 
   /// A semaphore's caller with less time left than this polls for a free permit instead of queuing.
@@ -328,7 +328,9 @@ final class StoreLock extends Lock {
     StoreLock gateLock = gate;
     SessionGrant grant = enterQueue(session, turn, deadline, false);
     if (grant == null && gateLock != null) {
-      long gateDeadline = Math.max(deadline, System.nanoTime() + GATE_WAIT_NANOS);
+      // As in the local queue, a caller waits past its timeout for a permit that looks free.
+      long waitNanos = someKeys(turn).size() < queue.permits ? STALL_NANOS : GATE_WAIT_NANOS;
+      long gateDeadline = Math.max(deadline, System.nanoTime() + waitNanos);
       try (SessionGrant _ = gateLock.enter(session, turn, gateDeadline)) {
         grant = enterQueue(session, turn, deadline, true);
       }
@@ -410,7 +412,7 @@ final class StoreLock extends Lock {
     if (blocker != null && !Names.text(blocker).startsWith(queue.ownPrefix)) {
       return true;
     }
-    if (claim.sawEmptyGate || claim.ended.isDone()) {
+    if (claim.hasOnlyPeers || claim.ended.isDone()) {
       return false;
     }
     try {

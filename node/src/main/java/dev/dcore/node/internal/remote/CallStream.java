@@ -458,6 +458,7 @@ final class CallStream {
     } else if (StoreCalls.changedNothing(call, answer)) {
       onEnded(call, new Reply(id, ErrorCode.OVERLOADED, reason + "; try again"), reservedBytes);
     } else {
+      boolean _ = calls.undo(call, answer);
       String message = "the write was executed, but its answer was dropped: " + reason;
       onEnded(call, new Reply(id, ErrorCode.INDETERMINATE, message), reservedBytes);
     }

@@ -97,7 +97,8 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     }
   }
 
-  /// Begins to revert a call whose client is gone, if it is one that must not go unanswered.
+  /// Begins to revert a call whose answer cannot be delivered, if it is one that must not go
+  /// unanswered.
   boolean undo(Call call, byte[] answer) {
     return call.kind() == Kind.SUBMIT && store.undoable().undo(call.machine(), call.body(), answer);
   }

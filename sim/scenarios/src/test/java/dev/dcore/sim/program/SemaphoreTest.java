@@ -189,6 +189,20 @@ class SemaphoreTest {
   }
 
   @Test
+  void aProgramOfTheLastReleaseThatPausesAtTheGateFailsNoTryLock() throws Exception {
+    MemoryStore memory = new MemoryStore();
+    Lock semaphore = new LinearizableStore(memory, "new").semaphore("s", 2);
+    byte[] gate = Bytes.utf8("dcore/gate/s/7-1");
+    var _ = memory.execute(new KvOp.Put(gate, new byte[0])).get();
+    Future<Grant> caller = start(() -> semaphore.acquire(Duration.ZERO));
+
+    Thread.sleep(2_000);
+    var _ = memory.execute(KvOp.Delete.of(gate)).get();
+
+    assertTrue(caller.get().held());
+  }
+
+  @Test
   void aLaterWaiterDoesNotShareAWatchThatHasLongBeenSilent() throws Exception {
     MemoryStore memory = new MemoryStore();
     Lock holder = new LinearizableStore(memory, "holder").semaphore("s", 2);

@@ -253,8 +253,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     return rank == null ? null : rank.blocker();
   }
 
-  public boolean sawEmptyGate() {
-    return sawEmptyGate;
+  /// Whether a contender for a permit knows that nobody was at the gate when it enqueued, and that
+  /// all who are ahead use its number of permits.
+  public boolean hasOnlyPeers() {
+    return sawEmptyGate && rank != null && !rank.hasStrangers();
   }
 
   @Override

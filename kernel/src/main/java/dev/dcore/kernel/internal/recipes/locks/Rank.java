@@ -77,7 +77,11 @@ final class Rank {
 
   /// Whether the known keys are enough to make the contender wait.
   boolean blocks() {
-    return peers.size() >= permits || !strangers.isEmpty();
+    return peers.size() >= permits || hasStrangers();
+  }
+
+  boolean hasStrangers() {
+    return !strangers.isEmpty();
   }
 
   boolean isComplete() {
