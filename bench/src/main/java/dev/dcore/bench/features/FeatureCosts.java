@@ -38,8 +38,13 @@ public final class FeatureCosts {
   private static final int ROUNDS = 3;
   private static final int CELLS_PER_BASELINE = 7;
 
-  /// The length of each interface's warm-up, in turns.
-  private static final int WARM_UP_TURNS = 125;
+  /// The length of one pass of an interface's warm-up, in turns.
+  private static final int WARM_UP_TURNS = 60;
+
+  private static final int WARM_UP_PASSES_MAX = 10;
+
+  /// A warm-up ends after a pass in which the JIT compilers took less than this share of the CPU.
+  private static final double QUIET_SHARE = 0.05;
 
   private record Cell(Feature feature, int bytes) {
     String title() {
@@ -113,9 +118,16 @@ public final class FeatureCosts {
       return rows;
     }
     progress.accept(via.word() + ": warming up");
-    warmUp();
     List<Long> pids = new ArrayList<>(agents);
     pids.add(ProcessHandle.current().pid());
+    // A command has nothing to warm up.
+    for (int pass = 0; via != Via.COMMAND && pass < extent.rounds(WARM_UP_PASSES_MAX); pass++) {
+      Usage.Reading usage = Usage.start(pids);
+      runEachLoad();
+      if (usage.sinceStart().compilerShare() < QUIET_SHARE) {
+        break;
+      }
+    }
     for (int callers : selection.callers()) {
       String column = via.word() + ", " + callers;
       progress.accept(column);
@@ -129,21 +141,19 @@ public final class FeatureCosts {
     return rows;
   }
 
-  /// Runs all loads with the most callers and the first size. A command has nothing to warm up.
-  private void warmUp() throws InterruptedException {
+  /// Runs all loads with the most callers and the first size.
+  private void runEachLoad() throws InterruptedException {
     List<Feature> features =
         Stream.concat(Stream.of(Features.PUT, Features.GET), cells.stream().map(Cell::feature))
             .distinct()
             .toList();
-    Duration time = turn().multipliedBy(WARM_UP_TURNS).dividedBy(2L * features.size());
-    for (int pass = 0; pass < 2 && via != Via.COMMAND; pass++) {
-      for (Feature feature : features) {
-        try {
-          int bytes = selection.sizes(feature).getFirst();
-          double _ = seconds(feature, Collections.max(selection.callers()), bytes, time);
-        } catch (TestbedFailed _) {
-          // A cold cluster can lose its leader. A lasting failure is reported by its cell.
-        }
+    Duration time = turn().multipliedBy(WARM_UP_TURNS).dividedBy(features.size());
+    for (Feature feature : features) {
+      try {
+        int bytes = selection.sizes(feature).getFirst();
+        double _ = seconds(feature, Collections.max(selection.callers()), bytes, time);
+      } catch (TestbedFailed _) {
+        // A cold cluster can lose its leader. A lasting failure is reported by its cell.
       }
     }
   }

@@ -86,7 +86,7 @@ public final class Selection {
   /// An upper estimate of the run's time on two idle cores.
   public int seconds() {
     double longer = Math.max(1, (double) turn.toNanos() / TURN.toNanos());
-    return (int) (450 * longer * Math.max(1, callers.size() * sizes.size() / 4));
+    return (int) (1_200 * longer * Math.max(1, callers.size() * sizes.size() / 4));
   }
 
   List<Feature> features() {

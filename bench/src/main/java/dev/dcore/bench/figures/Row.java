@@ -22,6 +22,9 @@ public record Row(Map<String, @Nullable Object> fields) {
   private static final List<String> COLUMNS =
       List.of("figure", "value", "min", "max", "unit", "runs");
 
+  /// The fields that only repeat parts of the figure's name, for the manual's tables.
+  private static final List<String> PLACE = List.of("row", "column");
+
   /// Returns a row whose value is the median of the samples.
   ///
   /// @param samples the measured values, which may be empty only if there is an error
@@ -82,6 +85,7 @@ public record Row(Map<String, @Nullable Object> fields) {
       List<String> notes =
           row.fields.keySet().stream()
               .filter(field -> !COLUMNS.contains(field) && row.fields.get(field) != null)
+              .filter(field -> !PLACE.contains(field))
               .map(field -> field + " " + row.cell(field))
               .toList();
       text.append(notes.isEmpty() ? "" : row.figure() + ": " + String.join("; ", notes) + "\n");
