@@ -199,6 +199,11 @@ public final class PacedUpdates implements Watch<KvUpdate> {
     return (long) ITEM_OVERHEAD_BYTES + item.key().length + item.value().length;
   }
 
+  /// Whether a poll would take an update from the current batch. The caller's rights may hide it.
+  public boolean hasBuffered() {
+    return watch.hasBuffered();
+  }
+
   /// See [dev.dcore.node.UpdateWatch#revision].
   public long revision() {
     return watch.revision();

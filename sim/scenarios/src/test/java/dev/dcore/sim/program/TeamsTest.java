@@ -773,6 +773,20 @@ final class TeamsTest {
     }
   }
 
+  @Test
+  void aHiddenChangeDoesNotDelayTheOneBeforeIt() throws Exception {
+    AdminClient team =
+        client(owner.post("/v1/access", "name", "prompt", "read", "h/a", "read", "h/c"));
+    long shown = agent.node().keyValues().bytes().put(utf8("h/a"), utf8("v")).get().revision();
+    agent.node().keyValues().put("h/b", "v");
+
+    try (var watch = team.stream("/v1/kv/watch", "prefix", "h/", "from", shown)) {
+      long begun = Simulated.nanos();
+      assertTrue((next(watch) + next(watch)).contains("h/a"));
+      assertTrue(Simulated.nanos() - begun < 1_000_000_000);
+    }
+  }
+
   /// The last watch is so far behind that it has left the stream.
   @Test
   void aRevocationEndsAllWatchesThatShareAStream() throws Exception {

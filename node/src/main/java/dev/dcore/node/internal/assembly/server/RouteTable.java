@@ -33,6 +33,7 @@ import dev.dcore.node.internal.endpoints.Served;
 import dev.dcore.node.internal.endpoints.Server;
 import dev.dcore.node.internal.security.Access;
 import dev.dcore.node.internal.security.SecurityFeature;
+import dev.dcore.node.internal.store.PacedUpdates;
 import dev.dcore.node.internal.store.StoreFeature;
 import dev.dcore.node.internal.store.StoreId;
 import java.io.IOException;
@@ -62,6 +63,10 @@ public final class RouteTable extends Routes {
 
   /// How often an idle stream sends an empty line, to show its client that the agent is alive.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+
+  /// A stream is flushed once this much is unsent. That includes every event which the server may
+  /// drop, and which must be settled before the next poll.
+  private static final int FLUSH_BYTES = 4 << 10;
 
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
@@ -436,26 +441,45 @@ public final class RouteTable extends Routes {
               out.write(JsonLine.of(first));
               out.flush();
             }
-            while (writeNext(out, watch, pass, json)) {
-              out.flush();
-            }
+            writeEvents(out, watch, pass, json);
           } finally {
             freeStreams.release();
           }
         });
   }
 
-  /// Writes an event or a heartbeat, and returns false once the stream has ended. This is not
-  /// inline in the loop, whose variables would retain each event while a flush or the next poll
-  /// waits.
-  private <T> boolean writeNext(
+  /// Writes events until the stream ends. Small ones that are ready together share a flush, which
+  /// costs far more than encoding them.
+  private <T> void writeEvents(
       OutputStream out, Watch<T> watch, Pass pass, Function<T, JsonObject> json)
       throws IOException, InterruptedException {
-    T next = watch.poll(HEARTBEAT);
-    if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
-      return false;
+    int unflushed = 0;
+    for (int bytes; (bytes = writeNext(out, watch, pass, json, unflushed == 0)) >= 0; ) {
+      unflushed += bytes;
+      if (unflushed >= FLUSH_BYTES
+          || !(watch instanceof PacedUpdates paced && paced.hasBuffered())) {
+        out.flush();
+        unflushed = 0;
+      }
     }
-    out.write(next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next)));
-    return true;
+  }
+
+  /// Writes an event or a heartbeat. This is not inline in the loop, whose variables would retain
+  /// each event while a flush or the next poll waits.
+  ///
+  /// @return the bytes written, or -1 once the stream has ended
+  private <T> int writeNext(
+      OutputStream out, Watch<T> watch, Pass pass, Function<T, JsonObject> json, boolean mayWait)
+      throws IOException, InterruptedException {
+    T next = watch.poll(mayWait ? HEARTBEAT : Duration.ZERO);
+    if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
+      return -1;
+    }
+    if (next == null && !mayWait) {
+      return 0; // A heartbeat would reveal a change that the caller may not read.
+    }
+    byte[] line = next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next));
+    out.write(line);
+    return line.length;
   }
 }
