@@ -63,7 +63,13 @@ final class Leader implements AutoCloseable {
   ///
   /// @param words the command and its options, separated by spaces
   String run(String words, String... arguments) throws TestbedFailed {
-    return Child.run(Turn.PATIENCE, command(words, arguments)).out().strip();
+    List<String> command = command(words, arguments);
+    try {
+      return Child.run(Turn.PATIENCE, command).out().strip();
+    } catch (TestbedFailed e) {
+      // The manual shows this message, so it must not name local paths.
+      throw new TestbedFailed(e.sentence().replace(String.join(" ", command), "dcore " + words), e);
+    }
   }
 
   /// Starts a command that keeps running, and passes on each line of its output.

@@ -80,7 +80,8 @@ final class Turn {
       throw e;
     } catch (Exception e) {
       Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
-      throw new TestbedFailed(String.valueOf(cause), e);
+      throw new TestbedFailed(
+          cause instanceof TestbedFailed it ? it.sentence() : String.valueOf(cause), e);
     }
   }
 
