@@ -3,7 +3,6 @@ package dev.dcore.io.coordinators;
 import dev.dcore.io.internal.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.internal.base.Bytes;
-import dev.dcore.kernel.internal.base.Invariant;
 import dev.dcore.kernel.internal.recipes.locks.Claim;
 import dev.dcore.kernel.internal.recipes.locks.TokenBase;
 import dev.dcore.kernel.internal.store.TokenOrigin;
@@ -305,7 +304,7 @@ final class StoreLock extends Lock {
     while (true) {
       SessionLoop.ClientSession session = loop.awaitOpen();
       try {
-        return enter(session, turn, deadline);
+        return enter(session, turn, deadline, false);
       } catch (NotGranted e) {
         throw e;
       } catch (KvStoreFailed e) {
@@ -320,22 +319,6 @@ final class StoreLock extends Lock {
         // The session was lost: queue again in a new one.
       }
     }
-  }
-
-  private SessionGrant enter(
-      SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline)
-      throws KvStoreFailed, InterruptedException {
-    StoreLock gateLock = gate;
-    SessionGrant grant = enterQueue(session, turn, deadline, false);
-    if (grant == null && gateLock != null) {
-      // As in the local queue, a caller waits past its timeout for a permit that looks free.
-      long waitNanos = someKeys(turn).size() < queue.permits ? STALL_NANOS : GATE_WAIT_NANOS;
-      long gateDeadline = Math.max(deadline, System.nanoTime() + waitNanos);
-      try (SessionGrant _ = gateLock.enter(session, turn, gateDeadline)) {
-        grant = enterQueue(session, turn, deadline, true);
-      }
-    }
-    return Invariant.present(grant, "only a semaphore's caller without the gate yields");
   }
 
   @Override
@@ -359,9 +342,7 @@ final class StoreLock extends Lock {
   }
 
   /// Joins the store's queue, and waits for the grant.
-  ///
-  /// @return null if the caller has left the queue again, because it must acquire the gate first
-  private @Nullable SessionGrant enterQueue(
+  private SessionGrant enter(
       SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline, boolean holdsGate)
       throws KvStoreFailed, InterruptedException {
     long responseDeadline = SessionLoop.answerBy(deadline);
@@ -379,7 +360,13 @@ final class StoreLock extends Lock {
           requireSamePermits(blocker);
         }
         if (!holdsGate && meetsLastRelease(gate, claim, responseDeadline)) {
-          return null;
+          // As in the local queue, a caller waits past its timeout for a permit that is free.
+          long waitNanos = claim.held.isDone() ? STALL_NANOS : GATE_WAIT_NANOS;
+          loop.leave(claim);
+          long gateDeadline = Math.max(deadline, System.nanoTime() + waitNanos);
+          try (SessionGrant _ = gate.enter(session, turn, gateDeadline, false)) {
+            return enter(session, turn, deadline, true);
+          }
         }
       }
       // Wait for the grant. After a timeout, still wait to learn whether the lock was free.
