@@ -64,9 +64,9 @@ public final class RouteTable extends Routes {
   /// How often an idle stream sends an empty line, to show its client that the agent is alive.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
-  /// A stream is flushed once this much is unsent. That includes every event which the server may
-  /// drop, and which must be settled before the next poll.
-  private static final int FLUSH_BYTES = 4 << 10;
+  /// A stream is flushed once this much is unsent, so that small events never grow its buffer. A
+  /// large event, which the server may drop, is thus settled before the next poll.
+  private static final int FLUSH_BYTES = 1 << 10;
 
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
@@ -475,10 +475,10 @@ public final class RouteTable extends Routes {
     if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
       return -1;
     }
-    if (next == null && !mayWait) {
-      return 0; // A heartbeat would reveal a change that the caller may not read.
-    }
-    byte[] line = next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next));
+    // A heartbeat without a wait would reveal a change that the caller may not read. The empty
+    // write still releases the memory that the poll has reserved.
+    byte[] line =
+        next != null ? JsonLine.of(json.apply(next)) : mayWait ? new byte[] {'\n'} : new byte[0];
     out.write(line);
     return line.length;
   }
