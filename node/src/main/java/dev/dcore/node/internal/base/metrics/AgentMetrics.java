@@ -57,7 +57,8 @@ public final class AgentMetrics {
         .execute(
             () -> {
               if (process.isPresent() && !node.whenDown().isDone()) {
-                var _ = state();
+                // On the agent's only carrier thread, loading them would hold up every request.
+                Thread _ = Thread.ofPlatform().daemon().name("dcore-metrics").start(this::state);
               }
             });
   }
