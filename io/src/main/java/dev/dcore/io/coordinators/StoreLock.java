@@ -392,34 +392,46 @@ final class StoreLock extends Lock {
     }
   }
 
-  /// Whether an enqueued claim waits behind a program of 0.7, or one may be at the gate.
+  /// Whether an enqueued claim waits behind a program of 0.7, or one is at the gate.
   private boolean meetsLastRelease(StoreLock gate, ProtocolRunner claim, long deadline)
       throws KvStoreFailed, InterruptedException {
     byte[] blocker = claim.blockerKey;
     if (blocker != null && !Names.text(blocker).startsWith(queue.ownPrefix)) {
       return true;
     }
-    if (claim.hasOnlyPeers || claim.ended.isDone()) {
-      return false;
-    }
-    try {
-      KvQuery scan = new KvQuery.Scan(gate.queue.unmarked(), 1, false, 0);
-      var atGate = StoreCalls.awaitDone(loop.store().ask(scan, ReadLevel.LINEARIZABLE), deadline);
-      if (!StoreCalls.await(atGate, KvAnswer.Found.class).items().isEmpty()) {
-        return true;
-      }
-      // One that has left the gate since the claim's key was created may not have seen that key.
-      for (KvItem each : StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix), deadline)) {
-        if (Names.text(each.key()).indexOf(UNGATED, queue.rootPrefix.length()) < 0) {
-          requireSamePermits(each.key());
+    // A failed read is retried, because going to the gate would cost the caller its place.
+    Backoff backoff = new Backoff(RECHECK_FIRST, Duration.ofNanos(GATE_WAIT_NANOS));
+    while (!claim.hasOnlyPeers && !claim.ended.isDone()) {
+      try {
+        return readGate(gate);
+      } catch (KvStoreFailed e) {
+        if (e.code().isDenial()) {
+          throw e;
         }
+        if (System.nanoTime() >= deadline) {
+          throw storeUnavailable(String.valueOf(e.getMessage()));
+        }
+        boolean _ = loop.awaitDone(claim.ended, System.nanoTime() + backoff.next().toNanos());
       }
-      return false;
-    } catch (NotGranted e) {
-      throw e;
-    } catch (KvStoreFailed _) {
-      return true; // The gate is safe in either case, and its claim retries.
     }
+    return false;
+  }
+
+  /// Returns whether a program of 0.7 is at the gate. One that has left it since the caller
+  /// enqueued may have missed the caller's key, so this also checks their numbers of permits.
+  private boolean readGate(StoreLock gate) throws KvStoreFailed, InterruptedException {
+    long deadline = System.nanoTime() + STALL_NANOS;
+    KvQuery scan = new KvQuery.Scan(gate.queue.unmarked(), 1, false, 0);
+    var atGate = StoreCalls.awaitDone(loop.store().ask(scan, ReadLevel.LINEARIZABLE), deadline);
+    if (!StoreCalls.await(atGate, KvAnswer.Found.class).items().isEmpty()) {
+      return true;
+    }
+    for (KvItem each : StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix), deadline)) {
+      if (Names.text(each.key()).indexOf(UNGATED, queue.rootPrefix.length()) < 0) {
+        requireSamePermits(each.key());
+      }
+    }
+    return false;
   }
 
   /// @throws IllegalArgumentException if the key's contender uses another number of permits

@@ -70,8 +70,8 @@ class ContentionMutantsTest {
           new Mutant(
               "admits-one-holder-more-than-there-are-permits",
               PACKAGE + "Rank.java",
-              "return peers.size() >= permits || !strangers.isEmpty();",
-              "return peers.size() > permits || !strangers.isEmpty();",
+              "return peers.size() >= permits || hasStrangers();",
+              "return peers.size() > permits || hasStrangers();",
               6),
           new Mutant(
               "waiter-for-a-permit-overlooks-the-deletion-of-its-key",
