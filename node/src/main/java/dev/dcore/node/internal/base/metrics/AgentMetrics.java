@@ -58,9 +58,13 @@ public final class AgentMetrics {
             () -> {
               if (process.isPresent() && !node.whenDown().isDone()) {
                 // On the agent's only carrier thread, loading them would hold up every request.
-                Thread _ = Thread.ofPlatform().daemon().name("dcore-metrics").start(this::state);
+                Thread _ = Thread.ofPlatform().daemon().name("dcore-metrics").start(this::load);
               }
             });
+  }
+
+  private void load() {
+    var _ = state();
   }
 
   /// Returns the registry and meters, and creates them on first use.
