@@ -1,6 +1,7 @@
 package dev.dcore.node.internal.store;
 
 import dev.dcore.io.internal.backup.BackupExtras;
+import dev.dcore.kernel.internal.protocols.crdt.BackupCensus;
 import dev.dcore.kernel.internal.protocols.crdt.Questions;
 import dev.dcore.kernel.internal.protocols.secrets.SecretSharing;
 import dev.dcore.kernel.internal.protocols.secrets.Secrets;
@@ -88,8 +89,12 @@ public final class Backups {
   public BackupExtras extras() throws IOException, InterruptedException {
     try {
       Secrets accessState = secrets();
-      Questions.Answer<Optional<StateReader>> crdts =
-          context.ask(new Questions.Snapshot(), ANSWER_TIMEOUT).get();
+      Questions.Answer<Optional<StateReader>> crdts = snapshot();
+      if (crdts.ok() && crdts.get().filter(BackupCensus::mayBePartial).isPresent()) {
+        // The cluster's first updates have arrived ahead of this replica's pull from their writer.
+        var _ = collect().get();
+        crdts = snapshot();
+      }
       String missingNote =
           BackupExtras.lacking(BackupExtras.DATA_TYPES_LACKING, crdts.refusal().sentence());
       return new BackupExtras(
@@ -100,5 +105,10 @@ public final class Backups {
     } catch (ExecutionException e) {
       throw new IOException(Failures.lineOf(Failures.causeOf(e)), e);
     }
+  }
+
+  private Questions.Answer<Optional<StateReader>> snapshot()
+      throws ExecutionException, InterruptedException {
+    return context.ask(new Questions.Snapshot(), ANSWER_TIMEOUT).get();
   }
 }

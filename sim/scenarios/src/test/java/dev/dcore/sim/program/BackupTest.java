@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.internal.backup.BackupContents;
 import dev.dcore.io.internal.backup.BackupFormat;
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -24,11 +25,14 @@ import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
+import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.internal.store.ReplicaGroup;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -101,6 +105,23 @@ class BackupTest {
     assertTrue(
         BackupContents.read(backup).store().whole().confirmed(),
         "a majority confirms what was restored");
+  }
+
+  /// The first update can reach a replica before the replica has pulled from its writer.
+  @Test
+  void aBackupDuringTheFirstUpdateOfReplicatedDataLacksNothing() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Thread.sleep(Duration.ofSeconds(3));
+    Group group = cluster.node(2).group().orElseThrow();
+    var _ = cluster.node(1).crdts().set("s").addAsync("first", Consistency.ONE);
+
+    for (long entries = 0; entries == 0; ) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      group.backup(out);
+      BackupContents backup = BackupContents.read(new ByteArrayInputStream(out.toByteArray()));
+      assertEquals(List.of(), backup.lacks());
+      entries = backup.dataTypes().entries();
+    }
   }
 
   @Test

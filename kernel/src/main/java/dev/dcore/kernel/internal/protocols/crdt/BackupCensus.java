@@ -1,6 +1,9 @@
 package dev.dcore.kernel.internal.protocols.crdt;
 
 import dev.dcore.kernel.internal.wire.encoding.MalformedFrame;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.store.StateReader;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -100,5 +103,18 @@ public final class BackupCensus {
   public boolean isPartial() {
     // A version vector gets its first floor entry only when that initial fetch completes.
     return entries > 0 && reader.seen().floors().isEmpty();
+  }
+
+  /// Returns whether a backup of this [Questions.Snapshot] could be [partial][#isPartial()].
+  public static boolean mayBePartial(StateReader snapshot) {
+    if (snapshot.list(KeyRange.ofPrefix(new byte[] {Key.ROW}), 1, Order.ASCENDING).isEmpty()) {
+      return false;
+    }
+    byte[] header = snapshot.get(Formats.HEADER_KEY.bytes());
+    try {
+      return header == null || Formats.header(header).seen().floors().isEmpty();
+    } catch (MalformedFrame _) {
+      return true;
+    }
   }
 }
