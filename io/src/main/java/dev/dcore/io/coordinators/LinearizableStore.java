@@ -97,13 +97,13 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// @param name 1 to 200 characters, like the names of all other primitives
   public Lock lock(String name) {
     String prefix = Names.prefix("lock", name);
-    return newQueueLock(name, StoreLock.Queue.ofWriters(prefix), null);
+    return newQueueLock(name, LockQueue.ofWriters(prefix));
   }
 
   /// Returns the shared side of the lock with this name. Several readers can hold it concurrently.
   public Lock readLock(String name) {
     String prefix = Names.prefix("lock", name);
-    return newQueueLock(name, StoreLock.Queue.ofReaders(prefix, 0), null);
+    return newQueueLock(name, LockQueue.ofReaders(prefix, 0));
   }
 
   /// Returns [#readLock] and [#lock] with this name as the JDK's `ReadWriteLock`.
@@ -131,21 +131,20 @@ public class LinearizableStore implements Registry, AutoCloseable {
     if (permits < 1 || permits > 500) {
       throw new IllegalArgumentException("a semaphore must have 1 to 500 permits, not " + permits);
     }
-    return newQueueLock(
-        name,
-        StoreLock.Queue.ofPermits(Names.prefix("permits", name), permits),
-        newQueueLock(name, StoreLock.Queue.ofGate(Names.prefix("gate", name)), null));
+    LockQueue queue = LockQueue.ofPermits(Names.prefix("permits", name), permits);
+    SemaphoreGate gate = new SemaphoreGate(program().loop, name, program().holder, queue);
+    return new StoreLock(program().loop, name, program().holder, queue, gate);
   }
 
-  private StoreLock newQueueLock(String name, StoreLock.Queue queue, @Nullable StoreLock gate) {
-    return new StoreLock(program().loop, name, program().holder, queue, gate);
+  private StoreLock newQueueLock(String name, LockQueue queue) {
+    return new StoreLock(program().loop, name, program().holder, queue, null);
   }
 
   /// Returns the election with this name, without entering it. It is independent of the lock with
   /// the same name.
   public Election election(String name) {
     String prefix = Names.prefix("election", name);
-    Lock candidates = newQueueLock(name, new StoreLock.Queue(prefix, prefix, prefix, 1), null);
+    Lock candidates = newQueueLock(name, new LockQueue(prefix, prefix, prefix, 1));
     return new Election() {
       @Override
       public Lock lock() {
@@ -161,8 +160,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// @hidden
   @Internal
   public Lock vacancy(String election) {
-    return newQueueLock(
-        election, StoreLock.Queue.ofVacancy(Names.prefix("election", election)), null);
+    return newQueueLock(election, LockQueue.ofVacancy(Names.prefix("election", election)));
   }
 
   /// Returns a barrier.

@@ -125,7 +125,7 @@ final class StoreBarrier extends Barrier {
     String roundPrefix = roundPrefix(round);
     // Reuse the lock implementation to create this party's key. The lock waits only for keys under
     // "none/", and there never are any, so it is granted immediately.
-    StoreLock.Queue queue = new StoreLock.Queue(roundPrefix, prefix + "none/", roundPrefix, 1);
+    LockQueue queue = new LockQueue(roundPrefix, prefix + "none/", roundPrefix, 1);
     StoreLock arrivals = new StoreLock(loop, "the barrier", callId, queue, null);
     try (SessionGrant arrival = arrivals.acquire(Duration.ofNanos(deadline - System.nanoTime()))) {
       if (count(StoreCalls.list(loop.store(), Bytes.utf8(roundPrefix), deadline)) < parties) {

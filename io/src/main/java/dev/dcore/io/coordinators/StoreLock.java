@@ -26,12 +26,6 @@ import org.slf4j.LoggerFactory;
 /// The callers within one program first wait in a local queue ([LocalQueues]), which admits a few
 /// of them at a time to the store's queue. A *turn* is a caller's place in the local queue.
 ///
-/// A program of 0.7 checks the number of permits, and waits for a permit, while it holds the
-/// semaphore's *gate*, an exclusive lock. It would miss a key that is created after its check. It
-/// also takes the permit only if nobody else is waiting in the semaphore's queue, so a busy queue
-/// would starve it. A caller that finds such a program at the gate, or has to wait behind one,
-/// therefore queues at the gate too.
-///
 /// Invariant: an acquisition either returns a grant that was held at that moment, or withdraws its
 /// claim from the queue.
 final class StoreLock extends Lock {
@@ -40,10 +34,6 @@ final class StoreLock extends Lock {
   /// Interval between warnings while a caller waits for a session to open. Without the warnings, a
   /// caller that has no timeout would hang silently.
   private static final long WARN_NANOS = 30_000_000_000L;
-
-  /// The minimum wait at a full semaphore's gate. Callers with a zero timeout would otherwise
-  /// return to the semaphore's queue at once, and keep it busy.
-  private static final long GATE_WAIT_NANOS = 1_000_000_000L;
 
   /// A semaphore's caller with less time left than this polls for a free permit instead of queuing.
   private static final long BRIEF_WAIT_NANOS = 100_000_000;
@@ -54,7 +44,7 @@ final class StoreLock extends Lock {
 
   /// A caller keeps waiting past its timeout while the lock looks free. It gives up once the local
   /// queue has made no progress for this long. The value is longer than a leader failover.
-  private static final long STALL_NANOS = 5_000_000_000L;
+  static final long STALL_NANOS = 5_000_000_000L;
 
   /// The upper limit for such an extended wait. It applies even if the local queue keeps making
   /// progress, for example because many readers are ahead.
@@ -63,79 +53,16 @@ final class StoreLock extends Lock {
   /// Initial interval at which a caller that is past its timeout rechecks that the lock is free.
   private static final Duration RECHECK_FIRST = Duration.ofMillis(40);
 
-  /// The key of a semaphore's contender contains the number of permits, followed by this separator.
-  private static final String PERMITS_SEPARATOR = "of";
-
-  /// Precedes the id in a semaphore's keys and its gate's, except in those of 0.7. Those have a
-  /// hexadecimal digit there, so they sort first.
-  private static final String UNGATED = "q";
-
   private final SessionLoop loop;
   private final String name;
   private final String holder;
-  private final Queue queue;
+  private final LockQueue queue;
 
   /// A semaphore's gate; null for a lock.
-  private final @Nullable StoreLock gate;
+  private final @Nullable SemaphoreGate gate;
 
-  /// The key prefixes that define a queue in the store.
-  ///
-  /// @param ownPrefix the prefix under which a contender creates its key
-  /// @param blockerPrefix the prefix of the keys that can block the contender
-  /// @param rootPrefix the prefix of all contenders' keys
-  /// @param permits the maximum number of concurrent holders
-  record Queue(String ownPrefix, String blockerPrefix, String rootPrefix, int permits) {
-    /// The marker for the keys of vacancy holders (see `ofVacancy`). It sorts before the ids of an
-    /// election's candidates, which start with a hexadecimal digit.
-    private static final String VACANCY = "#";
-
-    static Queue ofWriters(String prefix) {
-      return new Queue(prefix + "w/", prefix, prefix, 1);
-    }
-
-    static Queue ofPermits(String prefix, int permits) {
-      return new Queue(prefix + permits + PERMITS_SEPARATOR + UNGATED, prefix, prefix, permits);
-    }
-
-    static Queue ofGate(String prefix) {
-      return new Queue(prefix + UNGATED, prefix, prefix, 1);
-    }
-
-    /// Returns the queue of a read lock.
-    ///
-    /// @param writers how many writers may still be ahead of a reader when it gets the lock. A
-    ///   downgrade passes 1, to allow for the caller's own write lock.
-    static Queue ofReaders(String prefix, int writers) {
-      return new Queue(prefix + "r/", prefix + "w/", prefix, writers + 1);
-    }
-
-    /// Returns the queue of an election's *vacancy*: a shared lock that prevents any candidate from
-    /// becoming leader while it is held. Candidates wait for all earlier keys of the election, like
-    /// writers. The vacancy's holders wait only for candidates, like readers.
-    static Queue ofVacancy(String prefix) {
-      return new Queue(prefix + VACANCY, prefix, prefix, 1);
-    }
-
-    /// The range of keys that this queue's contenders wait for.
-    KeyRange awaited() {
-      return ownPrefix.equals(blockerPrefix + VACANCY)
-          ? unmarked()
-          : KeyRange.ofPrefix(Bytes.utf8(blockerPrefix));
-    }
-
-    /// The keys whose hexadecimal ids follow no marker: an election's candidates, or the programs
-    /// of 0.7 at a gate.
-    KeyRange unmarked() {
-      return new KeyRange(Bytes.utf8(blockerPrefix + "0"), Bytes.utf8(blockerPrefix + "g"));
-    }
-
-    /// Whether this queue's contenders exclude each other, as writers do.
-    boolean isExclusive() {
-      return ownPrefix.startsWith(blockerPrefix) && !ownPrefix.equals(blockerPrefix + VACANCY);
-    }
-  }
-
-  StoreLock(SessionLoop loop, String name, String holder, Queue queue, @Nullable StoreLock gate) {
+  StoreLock(
+      SessionLoop loop, String name, String holder, LockQueue queue, @Nullable SemaphoreGate gate) {
     this.loop = loop;
     this.name = name;
     this.holder = holder;
@@ -159,7 +86,7 @@ final class StoreLock extends Lock {
 
   /// An id that is the same for all handles of one lock, and for its read lock and write lock.
   String id() {
-    return queue.rootPrefix + queue.permits;
+    return queue.rootPrefix() + queue.permits();
   }
 
   /// Whether this is the read lock.
@@ -169,13 +96,13 @@ final class StoreLock extends Lock {
 
   /// Whether at most one caller may hold it. The simulator reports a second holder of such a lock.
   boolean isExclusive() {
-    return queue.isExclusive() && queue.permits == 1;
+    return queue.isExclusive() && queue.permits() == 1;
   }
 
   @Override
   public String toString() {
-    String kind = queue.permits > 1 ? "semaphore" : isShared() ? "read lock" : "lock";
-    boolean isElection = queue.rootPrefix.equals(Names.prefix("election", name));
+    String kind = queue.permits() > 1 ? "semaphore" : isShared() ? "read lock" : "lock";
+    boolean isElection = queue.rootPrefix().equals(Names.prefix("election", name));
     return "the " + (isElection ? "election" : kind) + " \"" + name + '"';
   }
 
@@ -200,8 +127,9 @@ final class StoreLock extends Lock {
     while (true) {
       List<KvItem> keys = someKeys(turn);
       // Only the queue can tell whose number of permits is wrong.
-      if (keys.size() < queue.permits
-          || keys.stream().anyMatch(each -> !Names.text(each.key()).startsWith(peerPrefix()))) {
+      if (keys.size() < queue.permits()
+          || keys.stream()
+              .anyMatch(each -> !Names.text(each.key()).startsWith(queue.peerPrefix()))) {
         return;
       }
       long leftNanos = deadline - System.nanoTime();
@@ -219,7 +147,7 @@ final class StoreLock extends Lock {
   void downgrade(SessionGrant grant) throws InterruptedException {
     long deadline = System.nanoTime() + SessionLoop.ANSWER_NANOS;
     Claim.Place place =
-        place(Queue.ofReaders(queue.rootPrefix, 1), grant.session().runner.held.join());
+        place(LockQueue.ofReaders(queue.rootPrefix(), 1), grant.session().runner.held.join());
     ProtocolRunner reader = loop.claim(grant.session(), place, false);
     boolean moved = false;
     try {
@@ -280,14 +208,15 @@ final class StoreLock extends Lock {
 
   private boolean isFree(LocalQueues.Turn turn) throws KvStoreFailed, InterruptedException {
     long awaited = someKeys(turn).stream().filter(it -> queue.awaited().contains(it.key())).count();
-    return awaited + (queue.isExclusive() ? turn.ahead(queue.permits) : 0) < queue.permits;
+    return awaited + (queue.isExclusive() ? turn.ahead(queue.permits()) : 0) < queue.permits();
   }
 
   /// Reads as many of the queue's keys as there are permits.
   private List<KvItem> someKeys(LocalQueues.Turn turn) throws KvStoreFailed, InterruptedException {
     // Scan in descending order to find writers first: their keys sort after the readers' keys.
     KvQuery scan =
-        new KvQuery.Scan(KeyRange.ofPrefix(Bytes.utf8(queue.rootPrefix)), queue.permits, true, 0);
+        new KvQuery.Scan(
+            KeyRange.ofPrefix(Bytes.utf8(queue.rootPrefix())), queue.permits(), true, 0);
     var answer = turn.query(() -> loop.store().ask(scan, ReadLevel.LINEARIZABLE));
     if (!loop.awaitDone(answer, System.nanoTime() + SessionLoop.ANSWER_NANOS)) {
       throw storeUnavailable(null);
@@ -324,7 +253,7 @@ final class StoreLock extends Lock {
   @Override
   public List<Contender> contenders() throws KvStoreFailed, InterruptedException {
     List<KvItem> items =
-        new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix)));
+        new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix())));
     items.sort(Comparator.comparingLong(KvItem::createRevision));
     List<KvItem> base = StoreCalls.get(loop.store(), TokenBase.key()).stream().toList();
     byte[] originKey = Bytes.utf8(TokenOrigin.FIRST_KEY);
@@ -342,7 +271,7 @@ final class StoreLock extends Lock {
   }
 
   /// Joins the store's queue, and waits for the grant.
-  private SessionGrant enter(
+  SessionGrant enter(
       SessionLoop.ClientSession session, LocalQueues.Turn turn, long deadline, boolean holdsGate)
       throws KvStoreFailed, InterruptedException {
     long responseDeadline = SessionLoop.answerBy(deadline);
@@ -357,14 +286,10 @@ final class StoreLock extends Lock {
         }
         byte[] blocker = claim.blockerKey;
         if (blocker != null) {
-          requireSamePermits(blocker);
+          queue.requireSamePermits(name, blocker);
         }
-        if (!holdsGate && meetsLastRelease(gate, claim, responseDeadline)) {
-          // As in the local queue, a caller waits past its timeout for a permit that is free.
-          long waitNanos = claim.held.isDone() ? STALL_NANOS : GATE_WAIT_NANOS;
-          loop.leave(claim);
-          long gateDeadline = Math.max(deadline, System.nanoTime() + waitNanos);
-          try (SessionGrant _ = gate.enter(session, turn, gateDeadline, false)) {
+        if (!holdsGate && gate.isInUse(claim, responseDeadline)) {
+          try (SessionGrant _ = gate.enterInsteadOf(claim, session, turn, deadline)) {
             return enter(session, turn, deadline, true);
           }
         }
@@ -392,64 +317,6 @@ final class StoreLock extends Lock {
     }
   }
 
-  /// Whether an enqueued claim waits behind a program of 0.7, or one is at the gate.
-  private boolean meetsLastRelease(StoreLock gate, ProtocolRunner claim, long deadline)
-      throws KvStoreFailed, InterruptedException {
-    byte[] blocker = claim.blockerKey;
-    if (blocker != null && !Names.text(blocker).startsWith(queue.ownPrefix)) {
-      return true;
-    }
-    // A failed read is retried, because going to the gate would cost the caller its place.
-    Backoff backoff = new Backoff(RECHECK_FIRST, Duration.ofNanos(GATE_WAIT_NANOS));
-    while (!claim.hasOnlyPeers && !claim.ended.isDone()) {
-      try {
-        return readGate(gate);
-      } catch (KvStoreFailed e) {
-        if (e.code().isDenial()) {
-          throw e;
-        }
-        if (System.nanoTime() >= deadline) {
-          throw storeUnavailable(String.valueOf(e.getMessage()));
-        }
-        boolean _ = loop.awaitDone(claim.ended, System.nanoTime() + backoff.next().toNanos());
-      }
-    }
-    return false;
-  }
-
-  /// Returns whether a program of 0.7 is at the gate. One that has left it since the caller
-  /// enqueued may have missed the caller's key, so this also checks their numbers of permits.
-  private boolean readGate(StoreLock gate) throws KvStoreFailed, InterruptedException {
-    long deadline = System.nanoTime() + STALL_NANOS;
-    KvQuery scan = new KvQuery.Scan(gate.queue.unmarked(), 1, false, 0);
-    var atGate = StoreCalls.awaitDone(loop.store().ask(scan, ReadLevel.LINEARIZABLE), deadline);
-    if (!StoreCalls.await(atGate, KvAnswer.Found.class).items().isEmpty()) {
-      return true;
-    }
-    for (KvItem each : StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix), deadline)) {
-      if (Names.text(each.key()).indexOf(UNGATED, queue.rootPrefix.length()) < 0) {
-        requireSamePermits(each.key());
-      }
-    }
-    return false;
-  }
-
-  /// @throws IllegalArgumentException if the key's contender uses another number of permits
-  private void requireSamePermits(byte[] contender) {
-    String key = Names.text(contender);
-    int separator = key.indexOf(PERMITS_SEPARATOR, queue.rootPrefix.length());
-    if (separator > 0 && !key.startsWith(peerPrefix())) {
-      throw new IllegalArgumentException(
-          "others hold %s with %s permits, not %d: use the same number everywhere"
-              .formatted(name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
-    }
-  }
-
-  /// The prefix of the keys of all contenders with this semaphore's number of permits.
-  private String peerPrefix() {
-    return gate == null ? "" : queue.rootPrefix + queue.permits + PERMITS_SEPARATOR;
-  }
-
   private long awaitLease(SessionLoop.ClientSession session, long deadline)
       throws KvStoreFailed, InterruptedException {
     while (!loop.awaitDone(
@@ -463,15 +330,15 @@ final class StoreLock extends Lock {
     return StoreCalls.await(session.runner.held);
   }
 
-  private Claim.Place place(Queue target, long lease) {
+  private Claim.Place place(LockQueue target, long lease) {
     return new Claim.Place(
-        Bytes.utf8(target.ownPrefix + loop.contenderId(lease)),
+        Bytes.utf8(target.ownPrefix() + loop.contenderId(lease)),
         Bytes.utf8(Names.GUARD + Long.toHexString(lease)),
         Bytes.utf8(holder),
         target.awaited(),
-        target.permits,
-        Bytes.utf8(peerPrefix()),
-        gate == null ? null : gate.queue.unmarked(),
+        target.permits(),
+        Bytes.utf8(queue.peerPrefix()),
+        gate == null ? null : gate.keys(),
         lease,
         loop.store().guarantees().readsInWrites());
   }
@@ -480,7 +347,7 @@ final class StoreLock extends Lock {
     return new NotGranted(name + " was not granted in time: others hold it", true);
   }
 
-  private NotGranted storeUnavailable(@Nullable String detail) {
+  NotGranted storeUnavailable(@Nullable String detail) {
     return new NotGranted(name + " was not granted in time: " + errorOrDefault(detail), false);
   }
 

@@ -33,7 +33,7 @@ class ThreadHoldsTest {
   }
 
   private static FencedLock lock(SessionLoop loop, String name) {
-    StoreLock.Queue queue = StoreLock.Queue.ofWriters(Names.prefix("lock", name));
+    LockQueue queue = LockQueue.ofWriters(Names.prefix("lock", name));
     return new StoreLock(loop, name, "test", queue, null).asJavaLock();
   }
 }

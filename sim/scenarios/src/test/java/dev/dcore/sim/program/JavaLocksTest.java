@@ -28,6 +28,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the JDK's `Lock` and `ReadWriteLock` contracts on complete nodes.
 @ExtendWith(InSimulator.class)
@@ -86,10 +88,15 @@ class JavaLocksTest {
     assertTrue(patient.get());
   }
 
-  @Test
-  void aTimedWaitEndsSoonAtTheGateOfASemaphore() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aTimedWaitEndsSoonAtTheGateOfASemaphore(int holders) throws Exception {
     LinearizableStore locks = locks();
     var _ = locks.store().execute(new KvOp.Put(Bytes.utf8("dcore/gate/s/dead"), new byte[0])).get();
+    for (int holder = 1; holder <= holders; holder++) {
+      byte[] key = Bytes.utf8("dcore/permits/s/2of1-" + holder);
+      var _ = locks.store().execute(new KvOp.Put(key, new byte[0])).get();
+    }
 
     Future<Boolean> timed = start(() -> locks.semaphore("s", 2).asJavaLock().tryLock(1, SECONDS));
 

@@ -188,6 +188,20 @@ class SemaphoreTest {
     }
   }
 
+  /// It has passed the gate, so nothing will refuse it, and the caller would wait for its release.
+  @Test
+  void aProgramOfTheLastReleaseWithOtherPermitsIsNoticedBehindAPeer() throws Exception {
+    MemoryStore memory = new MemoryStore();
+    Lock semaphore = new LinearizableStore(new Distant(memory, true), "new").semaphore("s", 2);
+    Grant _ = semaphore.acquire(PATIENCE);
+    var _ = memory.execute(new KvOp.Put(Bytes.utf8("dcore/permits/s/5of7-2"), new byte[0])).get();
+
+    assertEquals(
+        "others hold s with 5 permits, not 2: use the same number everywhere",
+        assertThrows(IllegalArgumentException.class, () -> semaphore.acquire(PATIENCE))
+            .getMessage());
+  }
+
   @Test
   void aProgramOfTheLastReleaseThatPausesAtTheGateFailsNoTryLock() throws Exception {
     MemoryStore memory = new MemoryStore();
