@@ -96,12 +96,11 @@ public final class UndoableCommands {
   ///
   /// @return false if no undo applies to the command
   public boolean undo(String machine, byte[] command, byte[] result) {
-    Undo undo = undos.get(machine);
-    if (undo == null || !undo.appliesTo(command)) {
-      return false;
+    boolean applies = applies(machine, command);
+    if (applies) {
+      scheduler.execute(() -> Objects.requireNonNull(undos.get(machine)).undo(command, result));
     }
-    scheduler.execute(() -> undo.undo(command, result));
-    return true;
+    return applies;
   }
 
   /// Submits a command to which an undo [#applies], or holds it back while another is overdue.

@@ -64,8 +64,9 @@ public final class RouteTable extends Routes {
   /// How often an idle stream sends an empty line, to show its client that the agent is alive.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
-  /// A stream is flushed once this much is unsent, so that small events never grow its buffer. A
-  /// large event, which the server may drop, is thus settled before the next poll.
+  /// A stream is flushed once this much is unsent, so that small events stay within the part of its
+  /// buffer that is not charged to the memory budget. A large event, which the server may drop, is
+  /// thus settled before the next poll.
   private static final int FLUSH_BYTES = 1 << 10;
 
   private static final int OK = 200;
