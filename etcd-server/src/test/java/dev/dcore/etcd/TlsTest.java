@@ -13,7 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.dcore.etcd.EtcdOptions.Security;
 import dev.dcore.etcd.GrpcClient.Open;
 import dev.dcore.etcd.wire.Wire;
-import dev.dcore.io.internal.backup.BackupFile;
+import dev.dcore.io.internal.backup.BackupFormat;
 import dev.dcore.io.internal.security.Authority;
 import dev.dcore.io.internal.security.Client;
 import dev.dcore.io.internal.security.ClientCertificate;
@@ -268,9 +268,9 @@ class TlsTest {
           MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(bytes, end)),
           Arrays.copyOfRange(bytes, end, bytes.length));
       Path file = Files.write(directory.resolve("snapshot.db"), bytes);
-      assertTrue(end > 2_500_000 && BackupFile.read(file, _ -> {}).keys() > 1);
+      assertTrue(end > 2_500_000 && BackupFormat.verify(file).keys() > 1);
       bytes[end] ^= 1;
-      assertThrows(IOException.class, () -> BackupFile.read(Files.write(file, bytes), _ -> {}));
+      assertThrows(IOException.class, () -> BackupFormat.verify(Files.write(file, bytes)));
     }
   }
 

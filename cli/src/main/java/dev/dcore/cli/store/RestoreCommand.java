@@ -184,20 +184,17 @@ public final class RestoreCommand implements Callable<Integer> {
     if (state != null && !state.isEmpty()) {
       throw CommandFailed.usage("a standalone store is always in memory: leave out --state");
     }
-    return restoreStandalone(
-        backupFile,
-        List.of(
-            recorded.isPresent()
-                ? selectedAgentDirectory(recorded.get())
-                : singleAgentDirectory()));
+    Path dataDirectory =
+        recorded.isPresent() ? selectedAgentDirectory(recorded.get()) : singleAgentDirectory();
+    return restoreStandalone(backupFile, inspect(backupFile), List.of(dataDirectory));
   }
 
   /// Restores agents that have no Raft store.
-  private int restoreStandalone(Path backupFile, List<Path> localDirectories) throws CommandFailed {
+  private int restoreStandalone(
+      Path backupFile, BackupContents contents, List<Path> localDirectories) throws CommandFailed {
     Path dataDirectory = localDirectories.getFirst();
     try {
       var options = new RestoreOptions("", revisionMin, List.of(), shortRevisions, notes::add);
-      BackupContents contents = BackupContents.read(backupFile);
       OfflineRestore.run(backupFile, contents, localDirectories, List.of(), options);
       BackupReport report = new BackupReport(contents);
       report.warn();
@@ -251,7 +248,7 @@ public final class RestoreCommand implements Callable<Integer> {
           throw new CommandFailed(GOSSIP_INTO_RAFT);
         }
       }
-      return restoreStandalone(backupFile, localDirectories);
+      return restoreStandalone(backupFile, content, localDirectories);
     }
     replaceAll(
         backupFile,

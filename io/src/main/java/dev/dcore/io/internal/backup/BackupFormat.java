@@ -164,6 +164,15 @@ public final class BackupFormat {
     return header;
   }
 
+  /// Verifies every byte of a backup file.
+  ///
+  /// @throws IOException if the file is not a complete, intact backup
+  public static Header verify(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return read(in, (_, _) -> {});
+    }
+  }
+
   /// Reads one section of a backup that [#read] has verified. It checks the checksums again, but
   /// not the trailer, whose hash costs more than the rest of the reading.
   public static void reread(Path file, Section wanted, Chunks chunks) throws IOException {

@@ -95,18 +95,18 @@ public record KeptAccounts(Source known, long position, long rank, Accounts want
       }
     }
 
-    /// Reads a backup one chunk at a time. The lineage, version and accounts may be in different
-    /// chunks.
+    /// Reads a verified backup one chunk at a time. The lineage, version and accounts may be in
+    /// different chunks.
     public static Source of(Path backup) throws IOException {
       List<Source> parts = new ArrayList<>();
-      BackupFile.Summary _ =
-          BackupFile.read(
-              backup,
-              part -> {
-                MemoryBytes bytes = new MemoryBytes();
-                bytes.write(part);
-                parts.add(of(new StateStore(bytes).latest()));
-              });
+      BackupFormat.reread(
+          backup,
+          BackupFormat.Section.STORE,
+          (_, part) -> {
+            MemoryBytes bytes = new MemoryBytes();
+            bytes.write(part);
+            parts.add(of(new StateStore(bytes).latest()));
+          });
       return parts.stream().reduce(NONE, Source::mergeChunk);
     }
 

@@ -27,7 +27,9 @@ class BackupFileTest {
     Files.write(file, backup(1_000));
     MemoryBytes bytes = new MemoryBytes();
 
-    assertEquals(new BackupFile.Summary(1_000, 1_000), BackupFile.read(file, bytes::write));
+    assertEquals(
+        new BackupFormat.Header(BackupFormat.STORE_ONLY, 1_000, 1_000), BackupFormat.verify(file));
+    BackupFormat.reread(file, BackupFormat.Section.STORE, (_, chunk) -> bytes.write(chunk));
     StateStore store = new StateStore(bytes);
     assertEquals(1_000, store.position());
     assertNotNull(store.latest().get(bytes("key 999")));
@@ -41,14 +43,14 @@ class BackupFileTest {
       byte[] damaged = whole.clone();
       damaged[at] ^= 0x40;
       Files.write(file, damaged);
-      assertThrows(IOException.class, () -> BackupFile.read(file, _ -> {}), "byte " + at);
+      assertThrows(IOException.class, () -> BackupFormat.verify(file), "byte " + at);
       Files.write(file, Arrays.copyOf(whole, at));
-      assertThrows(IOException.class, () -> BackupFile.read(file, _ -> {}), "cut at " + at);
+      assertThrows(IOException.class, () -> BackupFormat.verify(file), "cut at " + at);
     }
     Files.write(file, Arrays.copyOf(whole, whole.length + 1));
-    assertThrows(IOException.class, () -> BackupFile.read(file, _ -> {}));
+    assertThrows(IOException.class, () -> BackupFormat.verify(file));
     Files.write(file, whole);
-    assertEquals(5, BackupFile.read(file, _ -> {}).keys());
+    assertEquals(5, BackupFormat.verify(file).keys());
   }
 
   private static byte[] backup(int keys) throws IOException {

@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.dcore.io.internal.backup.BackupFile;
 import dev.dcore.io.internal.backup.BackupFormat;
 import dev.dcore.io.internal.disk.FileDisk;
 import dev.dcore.io.internal.disk.PrivateFiles;
@@ -78,8 +77,7 @@ final class SupersededData {
         BackupFormat.write(state, replica.backups().extras(), Channels.newOutputStream(out));
         out.force(true);
       }
-      // Read the file back to verify it.
-      BackupFile.Summary _ = BackupFile.read(partial, _ -> {});
+      var _ = BackupFormat.verify(partial);
       PrivateFiles.move(partial, file);
     } finally {
       Files.deleteIfExists(partial);

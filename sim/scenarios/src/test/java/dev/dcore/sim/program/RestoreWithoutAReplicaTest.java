@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
-import dev.dcore.io.internal.backup.BackupFile;
 import dev.dcore.io.internal.backup.BackupFormat;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.identity.NodeId;
@@ -142,18 +141,18 @@ final class RestoreWithoutAReplicaTest {
     void removeLineage() throws IOException {
       MemoryBytes bytes = new MemoryBytes();
       List<byte[]> records = new ArrayList<>();
-      BackupFile.Summary _ =
-          BackupFile.read(
-              backup,
-              part -> {
-                bytes.write(part);
-                part.forEach(
-                    (key, _) -> {
-                      if (new String(key, UTF_8).contains("clineage")) {
-                        records.add(key);
-                      }
-                    });
-              });
+      BackupFormat.reread(
+          backup,
+          BackupFormat.Section.STORE,
+          (_, part) -> {
+            bytes.write(part);
+            part.forEach(
+                (key, _) -> {
+                  if (new String(key, UTF_8).contains("clineage")) {
+                    records.add(key);
+                  }
+                });
+          });
       assertEquals(1, records.size());
       ByteWrites removal = new ByteWrites();
       removal.remove(records.getFirst());
