@@ -55,8 +55,8 @@ record LockQueue(String ownPrefix, String blockerPrefix, String rootPrefix, int 
         : KeyRange.ofPrefix(Bytes.utf8(blockerPrefix));
   }
 
-  /// The keys whose hexadecimal ids follow no marker: an election's candidates, or the programs of
-  /// 0.7 at a gate.
+  /// The keys with no marker before their ids: an election's candidates, or the programs of 0.7 at
+  /// a gate.
   KeyRange unmarked() {
     return new KeyRange(Bytes.utf8(blockerPrefix + "0"), Bytes.utf8(blockerPrefix + "g"));
   }

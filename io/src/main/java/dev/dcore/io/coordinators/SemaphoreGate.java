@@ -49,9 +49,6 @@ final class SemaphoreGate {
     if (blocker != null && !Names.text(blocker).startsWith(permits.ownPrefix())) {
       return true;
     }
-    if (claim.hasOnlyPeers) {
-      return false;
-    }
     // A failed read is retried, because going to the gate would cost the caller its place.
     Backoff backoff = new Backoff(RETRY_FIRST, RETRY_MAX);
     while (!claim.hasOnlyPeers && !claim.ended.isDone()) {
@@ -81,7 +78,7 @@ final class SemaphoreGate {
   }
 
   /// Returns whether a program of 0.7 is at the gate. One that has left it since the caller
-  /// enqueued may have missed the caller's key, so this also checks their numbers of permits.
+  /// enqueued may have missed the caller's key, so this also checks the permits in 0.7's keys.
   private boolean read() throws KvStoreFailed, InterruptedException {
     long deadline = System.nanoTime() + StoreLock.STALL_NANOS;
     KvQuery scan = new KvQuery.Scan(keys, 1, false, 0);

@@ -3,7 +3,8 @@
 ///
 /// A lock request passes through [ThreadLock] (reentrancy), [StoreLock] (timeouts), [LocalQueues]
 /// (admission within the process) and [SessionLoop], whose [ProtocolRunner] executes the lock
-/// recipe of [dev.dcore.kernel.internal.recipes.locks.Claim]. [Names] has the layout of the keys.
+/// recipe of [dev.dcore.kernel.internal.recipes.locks.Claim]. [Names] and [LockQueue] have the
+/// layout of the keys.
 ///
 /// Invariant: this package never depends on which store it talks to.
 @NullMarked

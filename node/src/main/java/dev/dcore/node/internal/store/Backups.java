@@ -85,15 +85,17 @@ public final class Backups {
   /// Returns this node's current revocations, grants and CRDTs. Unreadable CRDTs are left out, and
   /// do not prevent a backup.
   ///
+  /// @param mayFetch whether to [#collect] if this node has only a part of the first CRDT data
   /// @throws IOException if the node does not answer
-  public BackupExtras extras() throws IOException, InterruptedException {
+  public BackupExtras extras(boolean mayFetch) throws IOException, InterruptedException {
     try {
       Secrets accessState = secrets();
       Questions.Answer<Optional<StateReader>> crdts = snapshot();
-      if (crdts.ok() && crdts.get().filter(BackupCensus::mayBePartial).isPresent()) {
+      if (mayFetch && crdts.ok() && crdts.get().filter(BackupCensus::mayBePartial).isPresent()) {
         // The cluster's first updates have arrived ahead of this replica's pull from their writer.
         var _ = collect().get();
-        crdts = snapshot();
+        var fetched = snapshot();
+        crdts = fetched.ok() ? fetched : crdts;
       }
       String missingNote =
           BackupExtras.lacking(BackupExtras.DATA_TYPES_LACKING, crdts.refusal().sentence());

@@ -278,7 +278,7 @@ public final class ReplicaGroup extends Group {
   @Override
   public long backup(OutputStream to) throws IOException, InterruptedException {
     try (StateView view = replica.snapshot()) {
-      BackupExtras extras = replica.backups().extras();
+      BackupExtras extras = replica.backups().extras(true);
       BackupFormat.write(view, extras, to);
       if (extras.lacks().isEmpty()) {
         replica.backups().onTaken();

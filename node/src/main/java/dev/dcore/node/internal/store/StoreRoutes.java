@@ -136,14 +136,15 @@ record StoreRoutes(StoreFeature store) {
   private Answer.Writer writer(StoreApi.Backup request) throws RequestRefused {
     Backups backups = store.homeReplica().backups();
     boolean complete = request.format() == BackupFormat.COMPLETE;
-    if (complete && request.read() != ReadLevel.LOCAL) {
+    boolean mayFetch = request.read() != ReadLevel.LOCAL;
+    if (complete && mayFetch) {
       // First fetch the revocations, grants and CRDT data that only other members have.
       var _ = await(backups.collect());
     }
     BackupExtras extras;
     StateView state;
     try {
-      extras = complete ? backups.extras() : null;
+      extras = complete ? backups.extras(mayFetch) : null;
       state = state(request.read());
     } catch (IOException e) {
       throw new RequestRefused(503, String.valueOf(e.getMessage()));

@@ -74,7 +74,7 @@ final class SupersededData {
     Path partial = file.resolveSibling(PREFIX + ".partial");
     try {
       try (FileChannel out = PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
-        BackupFormat.write(state, replica.backups().extras(), Channels.newOutputStream(out));
+        BackupFormat.write(state, replica.backups().extras(false), Channels.newOutputStream(out));
         out.force(true);
       }
       var _ = BackupFormat.verify(partial);

@@ -113,13 +113,14 @@ class BackupTest {
     LocalCluster cluster = LocalCluster.start(3);
     Thread.sleep(Duration.ofSeconds(3));
     Group group = cluster.node(2).group().orElseThrow();
-    var _ = cluster.node(1).crdts().set("s").addAsync("first", Consistency.ONE);
+    var update = cluster.node(1).crdts().set("s").addAsync("first", Consistency.ONE);
 
     for (long entries = 0; entries == 0; ) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       group.backup(out);
       BackupContents backup = BackupContents.read(new ByteArrayInputStream(out.toByteArray()));
       assertEquals(List.of(), backup.lacks());
+      assertFalse(update.isCompletedExceptionally());
       entries = backup.dataTypes().entries();
     }
   }

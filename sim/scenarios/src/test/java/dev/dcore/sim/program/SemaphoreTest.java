@@ -188,7 +188,7 @@ class SemaphoreTest {
     }
   }
 
-  /// It has passed the gate, so nothing will refuse it, and the caller would wait for its release.
+  /// The program of 0.7 has passed the gate, so nothing will refuse it any more.
   @Test
   void aProgramOfTheLastReleaseWithOtherPermitsIsNoticedBehindAPeer() throws Exception {
     MemoryStore memory = new MemoryStore();

@@ -476,7 +476,7 @@ public final class RouteTable extends Routes {
     if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
       return -1;
     }
-    // A heartbeat without a wait would reveal a change that the caller may not read. The empty
+    // An immediate heartbeat would reveal a change that the caller may not read. The empty
     // write still releases the memory that the poll has reserved.
     byte[] line =
         next != null ? JsonLine.of(json.apply(next)) : mayWait ? new byte[] {'\n'} : new byte[0];

@@ -57,7 +57,8 @@ public final class AgentMetrics {
         .execute(
             () -> {
               if (process.isPresent() && !node.whenDown().isDone()) {
-                // On the agent's only carrier thread, loading them would hold up every request.
+                // Loading the libraries on the agent's only carrier thread would stall all
+                // requests.
                 Thread _ = Thread.ofPlatform().daemon().name("dcore-metrics").start(this::load);
               }
             });
