@@ -40,11 +40,11 @@ public final class HotKeys {
   private static final int RUN_ROUNDS_MAX = 32;
 
   /// Limits a run and a pause, so that rivals get the key before their timeout on slow disks too.
-  private static final long RUN_NANOS_MAX = 1_000_000_000;
+  static final long RUN_NANOS_MAX = 1_000_000_000;
 
   /// The length of the pause, as a multiple of the commit latency. It leaves time for another
   /// process's retry, which takes two commit latencies.
-  private static final int PAUSE_LATENCIES = 3;
+  static final int PAUSE_LATENCIES = 3;
 
   /// The most commits in flight on one key. One failure wastes them all.
   private static final int WINDOW_MAX = 256;

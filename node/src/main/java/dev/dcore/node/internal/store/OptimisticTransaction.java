@@ -65,7 +65,10 @@ public final class OptimisticTransaction extends TextTransaction {
           ErrorCode.PERMISSION_DENIED);
 
   private static final String NEEDS_UPGRADE =
-      "a listing or a time to live in a transaction needs release 0.8 on all voters: upgrade them";
+      "a listing or a time to live in a transaction needs release 0.8 on all agents and replicas:"
+          + " upgrade them";
+
+  private static final String UNREADABLE = "the request cannot be read: message type";
 
   /// The innermost transaction of this thread, in any store.
   private static final ThreadLocal<@Nullable OptimisticTransaction> CURRENT = new ThreadLocal<>();
@@ -275,10 +278,16 @@ public final class OptimisticTransaction extends TextTransaction {
     if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty() && listed.ranges().isEmpty()) {
       return true;
     }
+    List<String> lone =
+        readSet.stream()
+            .filter(key -> writeSet.containsKey(key) && !contended.contains(key))
+            .toList();
+    store.loneRuns().pauseIfLong(lone);
     long startNanos = store.scheduler().nanoTime();
     try {
       KvAnswer.Decided decided = sendCommit(compares, writes, reads);
       if (decided.succeeded()) {
+        store.loneRuns().onCommit(lone, startNanos);
         writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
         enclosing().forEach(it -> writeSet.keySet().forEach(key -> it.onNestedWrite(key, this)));
       } else {
@@ -397,8 +406,10 @@ public final class OptimisticTransaction extends TextTransaction {
     try {
       return await(steps.commit(keys, listed.ranges(), ttls));
     } catch (GroupFailed e) {
-      // An older leader says only that it cannot read the command.
-      throw e.code() == ErrorCode.UNSUPPORTED ? new GroupFailed(e.code(), NEEDS_UPGRADE) : e;
+      // A leader or an agent of 0.7 says only that it cannot read the command.
+      throw e.code() == ErrorCode.UNSUPPORTED || e.sentence().startsWith(UNREADABLE)
+          ? new GroupFailed(ErrorCode.UNSUPPORTED, NEEDS_UPGRADE)
+          : e;
     }
   }
 

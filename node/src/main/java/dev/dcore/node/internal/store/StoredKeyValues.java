@@ -47,6 +47,7 @@ public final class StoredKeyValues extends KeyValues {
   private final FencedStore store;
   private final Scheduler scheduler;
   private final HotKeys hotKeys;
+  private final LoneRuns loneRuns;
 
   /// The local replica that holds the keys, or null if the keys are stored elsewhere.
   private final @Nullable ReplicaClient replica;
@@ -60,6 +61,7 @@ public final class StoredKeyValues extends KeyValues {
     this.replica = replica;
     this.scheduler = scheduler;
     this.hotKeys = new HotKeys(scheduler, Group.TIMEOUT);
+    this.loneRuns = new LoneRuns(scheduler);
   }
 
   @Override
@@ -69,6 +71,10 @@ public final class StoredKeyValues extends KeyValues {
 
   Scheduler scheduler() {
     return scheduler;
+  }
+
+  LoneRuns loneRuns() {
+    return loneRuns;
   }
 
   HotKeys hotKeys() {

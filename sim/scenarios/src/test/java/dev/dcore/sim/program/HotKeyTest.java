@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions on one key whose commits are in flight together. Times are simulated.
@@ -44,10 +45,14 @@ final class HotKeyTest {
 
   /// Starts callers that repeat a call. The result counts the calls.
   private static FutureTask<Integer> repeat(Duration time, Call call) {
+    return repeat(CALLERS, time, call);
+  }
+
+  private static FutureTask<Integer> repeat(int count, Duration time, Call call) {
     long untilNanos = Simulated.nanos() + time.toNanos();
     AtomicInteger calls = new AtomicInteger();
     List<FutureTask<?>> callers = new ArrayList<>();
-    for (int i = 0; i < CALLERS; i++) {
+    for (int i = 0; i < count; i++) {
       int caller = i;
       callers.add(
           new FutureTask<>(
@@ -157,6 +162,26 @@ final class HotKeyTest {
     int total = shares.stream().mapToInt(Integer::intValue).sum();
     assertEquals("" + total, cluster.node(1).keyValues().get("hot").orElseThrow());
     assertTrue(shares.stream().allMatch(share -> share > total / 6), shares::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, 0", "2, 1, 0", "1, 2, 200", "2, 1, 200"})
+  void aLoneWriterAndABusyProgramBothMakeProgress(int loneNode, int busyNode, int syncMillis)
+      throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Duration time = Duration.ofSeconds(3 + syncMillis / 4);
+    for (Node node : syncMillis == 0 ? List.<Node>of() : cluster.nodes()) {
+      cluster.begin("disk " + node.name() + " --slow " + syncMillis + "ms");
+    }
+    cluster.node(1).keyValues().put("hot", "0");
+    TextKeyValues loneStore = cluster.node(loneNode).keyValues();
+    TextKeyValues busyStore = cluster.node(busyNode).keyValues();
+
+    var lone = repeat(1, time, _ -> loneStore.transact(tx -> increment(tx, "hot")));
+    var busy = repeat(time, _ -> busyStore.transact(tx -> increment(tx, "hot")));
+
+    // Each caller's last call would succeed even if the other program starved it.
+    assertTrue(lone.get() > 3 && busy.get() > 3 * CALLERS, lone.get() + " and " + busy.get());
   }
 
   /// A commit that loses the last permit fails although its keys are unchanged.
