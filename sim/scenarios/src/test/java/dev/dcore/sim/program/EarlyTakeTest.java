@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class EarlyTakeTest {
   private static final int JOBS = 50;
 
-  /// A job that is taken in vain, and is not given back, would be dead.
-  private static final JobOptions ONCE = JobOptions.DEFAULT.withAttempts(1);
+  /// The fewest attempts with which a job is taken early.
+  private static final JobOptions TWICE = JobOptions.DEFAULT.withAttempts(2);
 
   @ParameterizedTest
   @CsvSource({"false, ''", "true, ''", "true, one key"})
@@ -41,7 +41,7 @@ final class EarlyTakeTest {
     Node node = cluster.node(cluster.leader());
     Dcore dcore = asClient ? DcoreClient.connect(node.dataDirectory()) : node;
     Thread.sleep(Duration.ofSeconds(5));
-    JobQueue<Integer> queue = filled(dcore, JOBS, new JobOptions("", Duration.ZERO, 1, key));
+    JobQueue<Integer> queue = filled(dcore, JOBS, new JobOptions("", Duration.ZERO, 2, key));
     long begun = Simulated.nanos();
     for (int i = 0; i < JOBS; i++) {
       var _ = dcore.keyValues().get("plain");
@@ -66,7 +66,7 @@ final class EarlyTakeTest {
   @Test
   void aHandlerMayWaitForTheNextJobAfterItsTransaction() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    JobQueue<Integer> queue = filled(node, 4, ONCE);
+    JobQueue<Integer> queue = filled(node, 4, TWICE);
     CompletableFuture<Void> waits = new CompletableFuture<>();
     var _ =
         queue.work(
@@ -88,7 +88,7 @@ final class EarlyTakeTest {
   void aSingleWorkerKeepsTheOrderHoweverLongItsHandlersRunOn() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     Node node = cluster.node(cluster.leader() % 3 + 1);
-    JobQueue<Integer> queue = filled(node, JOBS, ONCE);
+    JobQueue<Integer> queue = filled(node, JOBS, TWICE);
     Semaphore done = new Semaphore(0);
 
     var _ =
@@ -107,7 +107,7 @@ final class EarlyTakeTest {
   @Test
   void aWorkerThatIsClosedAfterItsTransactionLeavesTheNextJobInItsPlace() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    JobQueue<Integer> queue = filled(node, 4, ONCE);
+    JobQueue<Integer> queue = filled(node, 4, TWICE);
     CompletableFuture<Subscription> worker = new CompletableFuture<>();
     worker.complete(
         queue.work(
@@ -124,9 +124,29 @@ final class EarlyTakeTest {
   }
 
   @Test
+  void aCrashAfterATransactionDoesNotUseUpTheNextJobsLastAttempt() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Node node = cluster.node(cluster.leader() % 3 + 1);
+    JobQueue<Integer> other = cluster.node(cluster.leader()).queue("jobs", Integer.class);
+    JobQueue<Integer> queue = filled(node, 4, TWICE.withAttempts(1));
+
+    var _ =
+        queue.work(
+            (number, job) -> {
+              book(node, number, job);
+              if (number == 2) {
+                node.halt();
+              }
+            });
+    Thread.sleep(Duration.ofMinutes(1));
+
+    assertEquals(List.of("3 WAITING", "4 WAITING"), listed(other));
+  }
+
+  @Test
   void aHandlerThatThrowsAfterItsTransactionStrandsNoJob() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    JobQueue<Integer> queue = filled(node, 4, ONCE);
+    JobQueue<Integer> queue = filled(node, 4, TWICE);
 
     var _ =
         queue.work(
@@ -144,7 +164,7 @@ final class EarlyTakeTest {
   @Test
   void aWorkerWhoseHandlersRunOnTakesNoJobInVain() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    JobQueue<Integer> queue = filled(node, JOBS, ONCE);
+    JobQueue<Integer> queue = filled(node, JOBS, TWICE);
     JobQueue<Integer> marks = node.queue("marks", Integer.class);
     BlockingQueue<Long> positions = new LinkedBlockingQueue<>();
     long before = marks.put(0).get();
@@ -172,6 +192,7 @@ final class EarlyTakeTest {
   }
 
   private static void book(Dcore dcore, int number, Job<Integer> job) throws Exception {
+    assertEquals(1, job.attempt(), "the job was taken in vain, and not given back");
     dcore
         .keyValues()
         .transact(
@@ -194,6 +215,7 @@ final class EarlyTakeTest {
     var page = queue.list(false, new byte[0], JOBS).get();
     List<String> jobs = new ArrayList<>();
     for (QueuedJob job : page.jobs()) {
+      assertEquals(0, job.attempts(), "the job was taken in vain, and not given back");
       jobs.add((char) job.body()[0] + " " + job.state(page.nowNanos()));
     }
     return jobs;

@@ -65,8 +65,22 @@ public sealed interface QueueCommand {
   /// @param needsAudit whether the acknowledgement has yet to be audited. A client sets this flag,
   ///   and the agent that audits the call clears it. While it is set, replicas ignore the
   ///   acknowledgement, so that it cannot bypass the audit log.
-  record Take(String queue, int max, long nanos, long ackNumber, long ackTaken, boolean needsAudit)
+  /// @param isEarly whether the worker's handler is still running. A crash would then cost the jobs
+  ///   an attempt before they start, so none is taken if one has only its last attempt left
+  record Take(
+      String queue,
+      int max,
+      long nanos,
+      long ackNumber,
+      long ackTaken,
+      boolean needsAudit,
+      boolean isEarly)
       implements QueueCommand {
+    public Take(
+        String queue, int max, long nanos, long ackNumber, long ackTaken, boolean needsAudit) {
+      this(queue, max, nanos, ackNumber, ackTaken, needsAudit, false);
+    }
+
     /// Creates a take that acknowledges nothing.
     public Take(String queue, int max, long nanos) {
       this(queue, max, nanos, 0, 0, false);

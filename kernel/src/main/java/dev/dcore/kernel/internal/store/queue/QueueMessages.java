@@ -71,6 +71,7 @@ public final class QueueMessages {
           .number(4, QueueCommand.Take::ackNumber)
           .number(5, QueueCommand.Take::ackTaken)
           .flag(6, QueueCommand.Take::needsAudit)
+          .flag(7, QueueCommand.Take::isEarly)
           .build(
               in ->
                   new QueueCommand.Take(
@@ -79,7 +80,8 @@ public final class QueueMessages {
                       in.number(3),
                       in.number(4),
                       in.number(5),
-                      in.flag(6)));
+                      in.flag(6),
+                      in.flag(7)));
 
   private static final RecordCodec<QueueCommand.Ack> ACK =
       RecordCodec.<QueueCommand.Ack>of("ack")
@@ -161,7 +163,13 @@ public final class QueueMessages {
     return isTake(command) && COMMANDS.decode(command) instanceof QueueCommand.Take take
         ? COMMANDS.encode(
             new QueueCommand.Take(
-                take.queue(), take.max(), take.nanos(), take.ackNumber(), take.ackTaken(), false))
+                take.queue(),
+                take.max(),
+                take.nanos(),
+                take.ackNumber(),
+                take.ackTaken(),
+                false,
+                take.isEarly()))
         : command;
   }
 }

@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.StateWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -358,6 +359,11 @@ public final class QueueState {
         && jobs.stream().anyMatch(job -> job.number() < state.era() || job.hasKey())) {
       return new QueueAnswer.Taken(now, List.of(), fromNanos, combines, keepsPlaces());
     }
+    if (take.isEarly()
+        && keepsPlaces()
+        && jobs.stream().anyMatch(job -> job.attempts() + 1 >= job.attemptsMax())) {
+      jobs = List.of();
+    }
     for (QueuedJob job : jobs) {
       QueuedJob taken = job.taken(TokenOrigin.token(state), after(now, Math.max(1, take.nanos())));
       replace(queue, job, taken);
@@ -469,9 +475,10 @@ public final class QueueState {
   /// Deletes jobs together with their deduplication ids, which can then be reused at once.
   private QueueAnswer delete(String queue, List<QueuedJob> jobs) {
     keys.waitForWorkers(queue, jobs);
-    for (QueuedJob job : jobs) {
-      // An earlier deletion may have made a held-back job the first of its key.
-      remove(queue, job.heldBack() ? stored(state, queue, job.number()) : job);
+    // Held-back jobs go first, or each would become the first of its key before its deletion.
+    for (QueuedJob job :
+        jobs.stream().sorted(Comparator.comparing(it -> !it.heldBack())).toList()) {
+      remove(queue, job);
       if (!job.id().isEmpty()) {
         Invariant.check(state.erase(id(queue, job.id())), "the job's id key is missing");
       }

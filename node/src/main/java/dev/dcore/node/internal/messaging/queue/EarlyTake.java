@@ -74,7 +74,7 @@ final class EarlyTake {
       // After a failure, the worker falls back on an ordinary take.
       var _ =
           CompletableFuture.completedFuture(call.queue)
-              .thenCompose(queue -> queues.poll(queue, visibility))
+              .thenCompose(queue -> queues.takeEarly(queue, visibility))
               .exceptionally(_ -> List.of())
               .thenAccept(jobs::complete);
     }

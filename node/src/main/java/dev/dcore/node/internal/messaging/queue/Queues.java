@@ -177,9 +177,9 @@ public final class Queues implements JobPort {
                     .anyMatch(job -> job.state(first.nowNanos()) == QueuedJob.State.WAITING));
   }
 
-  /// Takes the next job if one is due.
-  CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
-    var take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility));
+  /// Takes the next job if one is due, and has more than one attempt left.
+  CompletableFuture<List<TakenJob>> takeEarly(String queue, Duration visibility) {
+    var take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility), 0, 0, false, true);
     return submitTake(take).thenApply(taken -> TakenJob.allOf(queue, taken));
   }
 
