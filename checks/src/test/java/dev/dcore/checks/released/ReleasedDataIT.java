@@ -225,6 +225,13 @@ class ReleasedDataIT {
     restored.forEach((name, each) -> assertAll(name, () -> each.jobsWork(/* fromBackup= */ true)));
   }
 
+  @Test
+  void anAgentsOwnStoreAcceptsNewCommandsAtOnce() throws Exception {
+    Calls calls = recording().unpack("0.7/own").start().calls();
+
+    assertTrue(calls.send("POST", "/v1/queue/put", "1", "queue", "new", "key", "a").flag("added"));
+  }
+
   /// Restoring the backup undoes the changes made by the first round of checks.
   private RecordedContents assertOwnStoreAndRestore(String name) throws Exception {
     Recording recording = recording();

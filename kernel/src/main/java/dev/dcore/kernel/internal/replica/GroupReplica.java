@@ -164,8 +164,9 @@ public final class GroupReplica {
         new CatchUpReader(
             sharedDisk, files::log, files.terms(), (read, now) -> driver.step(now, read));
     this.callers = new GroupCallers(self, machine.companion(), state.replicated());
-    this.proposer =
-        new GroupProposer(driver, state.replicated(), callers, machine.versionRequired());
+    // A standalone store has no other replica whose version it would have to wait for.
+    int versionRequired = config.voters().isEmpty() ? machine.version() : machine.versionRequired();
+    this.proposer = new GroupProposer(driver, state.replicated(), callers, versionRequired);
     this.hint = new CommitHint(sharedDisk);
     this.watchdog = new DiskWatchdog(config.raft());
     this.snapshots = new SnapshotServer(choices);
