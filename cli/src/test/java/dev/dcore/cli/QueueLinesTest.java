@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests `dcore queue put` with many lines of input, on one agent with a standalone store.
+/// Tests `dcore queue put` with many lines of input, and the queue commands on failing connections.
+/// The one agent has a standalone store.
 @Tag("real-time")
 class QueueLinesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -94,10 +96,11 @@ class QueueLinesTest {
     String tooLarge = lines(300) + "x".repeat(300_000) + "\n" + lines(300);
 
     put(overQuota, "team/q").is(1, "added 300 jobs, and then: ");
-    put(tooLarge, "large").is(1, "added 300 jobs, and then: ");
+    put(tooLarge, "large").is(1, "added 300 jobs, and then: line 301 is too large");
+    put(lines(300) + "x".repeat(9_000_000), "endless").is(1, "then: line 301 is too large");
     put(lines(300) + "ä\n" + lines(300), "latin").is(1, "added 300 jobs, and then: line 301");
 
-    for (String name : List.of("team/q", "large", "latin")) {
+    for (String name : List.of("team/q", "large", "endless", "latin")) {
       assertEquals(lines(300), stored(name), name);
     }
   }
@@ -130,11 +133,30 @@ class QueueLinesTest {
   }
 
   @Test
+  void aSignalIsAnsweredWithTheNumberOfJobsAdded() throws Exception {
+    Process put = ChildCommand.builder("queue", "put", "ended", "--data-dir=" + directory).start();
+    try (OutputStream input = put.getOutputStream()) {
+      input.write(lines(300).getBytes(UTF_8));
+      input.flush();
+      Dcore.await("the lines are added", PATIENCE, () -> stored("ended").equals(lines(300)));
+
+      assertTrue(put.toHandle().destroy());
+
+      String said = new String(put.getErrorStream().readAllBytes(), UTF_8);
+      assertTrue(said.contains("added 300 jobs, and then: interrupted\n"), said);
+      assertEquals(1, put.waitFor());
+    } finally {
+      put.destroyForcibly();
+    }
+  }
+
+  @Test
   void aBatchWithoutAnAnswerIsReportedAsUnknownAndNotRepeated() throws Exception {
     AdminClient admin = AdminClient.of(agent.facts(), directory);
     Path token = Files.writeString(directory.resolve("own-token"), admin.token());
     try (ServerSocket proxy = new ServerSocket(0, 0, LOOPBACK)) {
-      Thread.startVirtualThread(() -> cutAtLine400(proxy, admin.address().port()));
+      Thread.startVirtualThread(
+          () -> accept(proxy, admin.address().port(), QueueLinesTest::cutAtLine400));
       String address = "127.0.0.1:" + proxy.getLocalPort();
 
       Dcore.Ended ended = put(lines(900), "cut", "--agent", address, "--token-file=" + token);
@@ -147,21 +169,71 @@ class QueueLinesTest {
     }
   }
 
-  /// Forwards connections to the agent, and closes the one that carries the 400th line.
-  private static void cutAtLine400(ServerSocket proxy, int port) {
+  /// The job has one attempt, so it is dead if its visibility timeout expires.
+  @Test
+  void aWorkerLeavesASilentConnectionBeforeItLosesItsJob() throws Exception {
+    AdminClient admin = AdminClient.of(agent.facts(), directory);
+    Path token = Files.writeString(directory.resolve("worker-token"), admin.token());
+    Path done = directory.resolve("done");
+    put(lines(1), "silent", "--attempts", "1").succeeded();
+    try (ServerSocket proxy = new ServerSocket(0, 0, LOOPBACK)) {
+      Thread.startVirtualThread(
+          () -> accept(proxy, admin.address().port(), (from, to) -> silenceOnce(done, from, to)));
+      Process worker =
+          ChildCommand.builder(
+                  "queue",
+                  "work",
+                  "silent",
+                  "--time=15s",
+                  "--agent=127.0.0.1:" + proxy.getLocalPort(),
+                  "--token-file=" + token,
+                  "--",
+                  "touch",
+                  done.toString())
+              .start();
+      try {
+        Dcore.await(
+            "the job is acknowledged",
+            PATIENCE,
+            () -> {
+              assertEquals(List.of(), queue("silent").list(true, new byte[0], 1).get().jobs());
+              return stored("silent").isEmpty();
+            });
+      } finally {
+        worker.destroyForcibly();
+      }
+    }
+  }
+
+  /// Drops everything once the file exists, unless the connection is newer than the file.
+  private static void silenceOnce(Path file, Socket from, Socket to) {
+    boolean isNewer = Files.exists(file);
+    try (from;
+        to) {
+      byte[] bytes = new byte[1 << 16];
+      for (int n; (n = from.getInputStream().read(bytes)) > 0; ) {
+        to.getOutputStream().write(bytes, 0, isNewer || !Files.exists(file) ? n : 0);
+      }
+    } catch (IOException _) {
+      // The other direction has closed the connection.
+    }
+  }
+
+  /// Connects each client to the agent, and runs `forward` in both directions.
+  private static void accept(ServerSocket proxy, int port, BiConsumer<Socket, Socket> forward) {
     try {
       while (true) {
         Socket client = proxy.accept();
         Socket server = new Socket(LOOPBACK, port);
-        Thread.startVirtualThread(() -> forward(client, server));
-        Thread.startVirtualThread(() -> forward(server, client));
+        Thread.startVirtualThread(() -> forward.accept(client, server));
+        Thread.startVirtualThread(() -> forward.accept(server, client));
       }
     } catch (IOException _) {
       // The test has ended.
     }
   }
 
-  private static void forward(Socket from, Socket to) {
+  private static void cutAtLine400(Socket from, Socket to) {
     try (from;
         to) {
       StringBuilder seen = new StringBuilder();

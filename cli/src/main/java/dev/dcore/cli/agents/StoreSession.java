@@ -54,9 +54,14 @@ public final class StoreSession implements AutoCloseable {
   }
 
   public Queues queues() {
+    return queues(AgentCalls.STORE_TIMEOUT);
+  }
+
+  /// @param timeout how long each agent has to answer a call
+  public Queues queues(Duration timeout) {
     return new Queues(
-        remote.store(AgentCalls.STORE_TIMEOUT),
-        new AgentJobs(agents()),
+        remote.store(timeout),
+        new AgentJobs(remote.agents(timeout)),
         OrderlyStop.ofClient(remote.scheduler()),
         remote.scheduler());
   }

@@ -1,6 +1,7 @@
 package dev.dcore.cli.queue;
 
 import dev.dcore.cli.messages.MessageText;
+import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.node.internal.context.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ final class JobBatches implements AutoCloseable {
   /// Bounds the jobs whose outcome a lost connection leaves unknown.
   private static final int JOBS_MAX = 256;
 
-  /// The store's limit for a batch. A larger job is returned alone, and then refused.
-  private static final int BYTES_MAX = 256 << 10;
+  /// The store's limit for a batch, and for one job.
+  private static final int BYTES_MAX = QueueMachine.BODY_BYTES_MAX;
 
   // All fields are guarded by `this`.
   private List<byte[]> batch = new ArrayList<>();
@@ -46,9 +47,14 @@ final class JobBatches implements AutoCloseable {
 
   private void read(JobInput input) {
     try {
-      String job = input.next();
-      while (job != null && add(MessageText.bytes(job))) {
-        job = input.next();
+      for (String job = input.next(); job != null; job = input.next()) {
+        byte[] body = MessageText.bytes(job);
+        if (body.length > BYTES_MAX) {
+          throw input.tooLarge();
+        }
+        if (!add(body)) {
+          return;
+        }
       }
     } catch (Throwable e) {
       synchronized (this) {

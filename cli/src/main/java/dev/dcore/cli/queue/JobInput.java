@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.internal.base.TypedText;
+import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// multi-line JSON object or array. Each job is returned as soon as it is complete, so the input
 /// can be an endless stream.
 final class JobInput {
-  /// Maximum length of a multi-line JSON value: twice the maximum job size. Without a limit, an
-  /// unclosed bracket could exhaust the memory.
-  private static final int JSON_CHARS_MAX = 512 << 10;
+  /// Maximum length of a line or a multi-line JSON value: twice the maximum job size. Without a
+  /// limit, a missing line end or bracket could exhaust the memory.
+  private static final int CHARS_MAX = 512 << 10;
 
   private final BufferedReader lines;
   private int lineNumber;
+  private boolean afterCarriageReturn;
 
   JobInput(InputStream input) {
     // ISO 8859-1 keeps the bytes as they are. Each line is decoded later, so that all jobs before
@@ -39,10 +41,28 @@ final class JobInput {
     return null;
   }
 
+  /// Returns the error for a job that ends in the current line and exceeds the limit.
+  IOException tooLarge() {
+    return new IOException(
+        "line %d is too large: a job can have %d bytes"
+            .formatted(lineNumber, QueueMachine.BODY_BYTES_MAX));
+  }
+
+  /// Like `readLine`, but with a limit.
   private @Nullable String line() throws IOException {
     lineNumber++;
-    String line = lines.readLine();
-    return line == null ? null : TypedText.decode(line.getBytes(ISO_8859_1), lineNumber);
+    int c = lines.read();
+    c = afterCarriageReturn && c == '\n' ? lines.read() : c;
+    StringBuilder line = new StringBuilder();
+    for (; c >= 0 && c != '\n' && c != '\r'; c = lines.read()) {
+      if (line.append((char) c).length() > CHARS_MAX) {
+        throw tooLarge();
+      }
+    }
+    afterCarriageReturn = c == '\r';
+    return c < 0 && line.isEmpty()
+        ? null
+        : TypedText.decode(line.toString().getBytes(ISO_8859_1), lineNumber);
   }
 
   /// Returns whether the line starts a JSON object or array that continues on the next line. This
@@ -57,7 +77,7 @@ final class JobInput {
   private String json(String first) throws IOException {
     int firstLineNumber = lineNumber;
     StringBuilder buffer = new StringBuilder(first);
-    for (int open = depth(first); open > 0 && buffer.length() <= JSON_CHARS_MAX; ) {
+    for (int open = depth(first); open > 0 && buffer.length() <= CHARS_MAX; ) {
       String line = line();
       if (line == null) {
         break;
@@ -66,7 +86,7 @@ final class JobInput {
       open += depth(line);
     }
     String text = buffer.toString().strip();
-    if (text.length() > JSON_CHARS_MAX) {
+    if (text.length() > CHARS_MAX) {
       throw new IOException(
           "the JSON that begins in line "
               + firstLineNumber

@@ -6,6 +6,7 @@ import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.agents.StoreSession;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
+import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
@@ -21,6 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,7 +103,10 @@ public final class QueueCommand extends CommandGroup {
     private int attempts;
 
     /// The number of jobs from standard input that are known to be added.
-    private long added;
+    private final AtomicLong added = new AtomicLong();
+
+    /// Held while a batch is being added.
+    private final ReentrantLock adding = new ReentrantLock(true);
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
@@ -125,22 +132,44 @@ public final class QueueCommand extends CommandGroup {
       // Pick an agent. The argument names an agent to avoid; empty means none.
       AdminClient agent = agents.ofStore("");
       try (JobBatches input = new JobBatches(new JobInput(System.in));
-          StoreSession session = StoreSession.forWrites(agents)) {
+          StoreSession session = StoreSession.forWrites(agents);
+          Interrupts _ = Interrupts.to(this::interrupted)) {
         for (List<byte[]> batch = input.next(); !batch.isEmpty(); batch = input.next()) {
-          // If a batch is refused, single puts add the jobs that fit and find the reason. They also
-          // work with agents of 0.7.
-          if (batch.size() == 1 || !putAll(session, batch)) {
-            for (byte[] body : batch) {
-              agent = putOne(agent, body);
+          adding.lock();
+          try {
+            // If a batch is refused, single puts add the jobs that fit and find the reason. They
+            // also work with agents of 0.7.
+            if (batch.size() == 1 || !putAll(session, batch)) {
+              for (byte[] body : batch) {
+                agent = putOne(agent, body);
+              }
             }
+          } finally {
+            adding.unlock();
           }
         }
       } catch (CommandFailed | IOException e) {
-        throw new CommandFailed(
-            "added " + Output.count(added, "job") + ", and then: " + e.getMessage(), e);
+        throw new CommandFailed(addedText() + ", and then: " + e.getMessage(), e);
       }
-      String text = "added " + Output.count(added, "job");
-      return output.line(new JsonObject().with("queue", queue).with("added", added), _ -> text);
+      return output.line(
+          new JsonObject().with("queue", queue).with("added", added.get()), _ -> addedText());
+    }
+
+    private String addedText() {
+      return "added " + Output.count(added.get(), "job");
+    }
+
+    /// Handles Ctrl-C or SIGTERM: lets the current batch end, and tells where to resume.
+    private int interrupted() {
+      boolean isExact = false;
+      try {
+        isExact = adding.tryLock(5, TimeUnit.SECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+      String doubt = isExact ? "" : "; the next batch may have been added too";
+      System.err.println("dcore: " + addedText() + ", and then: interrupted" + doubt);
+      return 1;
     }
 
     /// Adds one job, and returns the agent that took it, so that the next job can use it too.
@@ -152,7 +181,7 @@ public final class QueueCommand extends CommandGroup {
           () -> agents.ofStore(""),
           agent -> {
             var _ = AgentCalls.callStore(agent, QueueApi.PUT, request(body));
-            added++;
+            added.incrementAndGet();
             return agent;
           });
     }
@@ -169,7 +198,7 @@ public final class QueueCommand extends CommandGroup {
         session
             .queues()
             .putAll(queue, bodies, delay, attempts, Objects.requireNonNullElse(key, ""));
-        added += bodies.size();
+        added.addAndGet(bodies.size());
         return true;
       } catch (DcoreException e) {
         if (!e.code().indeterminate()) {

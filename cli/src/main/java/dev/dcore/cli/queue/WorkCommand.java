@@ -106,8 +106,8 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
       // the grant of an enclosing `dcore lock`.
       JobPort port =
           InheritedGrants.ofThisProcess().isEmpty()
-              ? session.queues()
-              : new AgentJobs(session.agents());
+              ? session.queues(callTimeout())
+              : new AgentJobs(session.agents().within(callTimeout()));
       Worker<CommandFailed> worker =
           new Worker<>(port, queue, visibilityTimeout, this, StoreSession.retry(null));
       try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
@@ -204,6 +204,11 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
 
   private static void delete(Path input) {
     boolean _ = input.toFile().delete();
+  }
+
+  /// Leaves time to acknowledge a job at another agent before it is redelivered.
+  private Duration callTimeout() {
+    return Duration.ofMillis(Math.clamp(visibilityTimeout.toMillis() / 3, 5_000, 60_000));
   }
 
   private Duration graceAfterLoss() {
