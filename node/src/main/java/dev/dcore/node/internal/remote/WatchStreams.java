@@ -414,7 +414,7 @@ final class WatchStreams {
         if (opened.position < rest.from() - 1) {
           // This may be a new store, whose first changes the watch would skip.
           opened.events.close();
-          throw lost("another agent has not caught up with the watch", null);
+          throw lost("the agent has not caught up with the watch", null);
         }
         attach(opened);
       } catch (IOException | RuntimeException e) {

@@ -6,9 +6,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// Interrupts long runs of transactions on a key that this process does not know to be contended. A
-/// lone writer near the leader wins every race, so it never learns that other processes are losing,
-/// and [HotKeys] never makes it pause. Thread-safe.
+/// Interrupts long runs of transactions on a key or a listed prefix. [HotKeys] does so only while
+/// the key has a queue. But a lone writer near the leader wins every race, so it never queues, and
+/// never learns that other processes are losing. Thread-safe.
 final class LoneRuns {
   private static final int KEYS_MAX = 1_024;
 
@@ -17,6 +17,7 @@ final class LoneRuns {
 
   /// Commits that followed each other too closely for another process to get one in.
   ///
+  /// @param startNanos a future time during a pause
   /// @param endNanos the time at which the run ends, unless another commit is sent
   private record Run(long startNanos, long endNanos, int commits) {}
 
@@ -36,11 +37,12 @@ final class LoneRuns {
       long now = scheduler.nanoTime();
       for (String key : keys) {
         Run run = runs.get(key);
-        if (run != null
-            && run.commits >= COMMITS_MIN
-            && now - run.startNanos >= HotKeys.RUN_NANOS_MAX) {
-          runs.remove(key);
-          nanos = Math.max(nanos, run.endNanos - now);
+        if (run != null) {
+          if (run.commits >= COMMITS_MIN && now - run.startNanos >= HotKeys.RUN_NANOS_MAX) {
+            run = new Run(run.endNanos, run.endNanos, 0);
+            runs.put(key, run);
+          }
+          nanos = Math.max(nanos, run.startNanos - now);
         }
       }
     }
@@ -55,11 +57,12 @@ final class LoneRuns {
     long end = now + Math.min(HotKeys.PAUSE_LATENCIES * (now - sentNanos), HotKeys.RUN_NANOS_MAX);
     for (String key : keys) {
       Run run = runs.remove(key);
-      runs.put(
-          key,
-          run != null && sentNanos - run.endNanos < 0
-              ? new Run(run.startNanos, end, run.commits + 1)
-              : new Run(sentNanos, end, 1));
+      if (run == null || sentNanos - run.endNanos >= 0) {
+        run = new Run(sentNanos, end, 1);
+      } else if (run.commits > 0) {
+        run = new Run(run.startNanos, end, run.commits + 1);
+      }
+      runs.put(key, run);
       if (runs.size() > KEYS_MAX) {
         var _ = runs.pollFirstEntry();
       }

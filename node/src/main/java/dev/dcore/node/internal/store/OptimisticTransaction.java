@@ -278,16 +278,14 @@ public final class OptimisticTransaction extends TextTransaction {
     if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty() && listed.ranges().isEmpty()) {
       return true;
     }
-    List<String> lone =
-        readSet.stream()
-            .filter(key -> writeSet.containsKey(key) && !contended.contains(key))
-            .toList();
-    store.loneRuns().pauseIfLong(lone);
+    List<String> updated = new ArrayList<>(updatedPrefixes());
+    readSet.stream().filter(writeSet::containsKey).forEach(updated::add);
+    store.loneRuns().pauseIfLong(updated);
     long startNanos = store.scheduler().nanoTime();
     try {
       KvAnswer.Decided decided = sendCommit(compares, writes, reads);
       if (decided.succeeded()) {
-        store.loneRuns().onCommit(lone, startNanos);
+        store.loneRuns().onCommit(updated, startNanos);
         writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
         enclosing().forEach(it -> writeSet.keySet().forEach(key -> it.onNestedWrite(key, this)));
       } else {

@@ -165,9 +165,16 @@ final class HotKeyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 2, 0", "2, 1, 0", "1, 2, 200", "2, 1, 200"})
-  void aLoneWriterAndABusyProgramBothMakeProgress(int loneNode, int busyNode, int syncMillis)
-      throws Exception {
+  @CsvSource({
+    "1, 1, 2, 0, false",
+    "1, 2, 1, 0, false",
+    "1, 1, 2, 200, false",
+    "1, 2, 1, 200, false",
+    "2, 1, 2, 0, false",
+    "1, 1, 2, 0, true"
+  })
+  void aLoneWriterAndABusyProgramBothMakeProgress(
+      int writers, int loneNode, int busyNode, int syncMillis, boolean lists) throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     Duration time = Duration.ofSeconds(3 + syncMillis / 4);
     for (Node node : syncMillis == 0 ? List.<Node>of() : cluster.nodes()) {
@@ -177,7 +184,13 @@ final class HotKeyTest {
     TextKeyValues loneStore = cluster.node(loneNode).keyValues();
     TextKeyValues busyStore = cluster.node(busyNode).keyValues();
 
-    var lone = repeat(1, time, _ -> loneStore.transact(tx -> increment(tx, "hot")));
+    var lone =
+        repeat(
+            writers,
+            time,
+            _ ->
+                loneStore.transact(
+                    tx -> (lists ? tx.list("hot").size() : 0) + increment(tx, "hot")));
     var busy = repeat(time, _ -> busyStore.transact(tx -> increment(tx, "hot")));
 
     // Each caller's last call would succeed even if the other program starved it.
