@@ -96,8 +96,9 @@ class QueueLinesTest {
     String tooLarge = lines(300) + "x".repeat(300_000) + "\n" + lines(300);
 
     put(overQuota, "team/q").is(1, "added 300 jobs, and then: ");
-    put(tooLarge, "large").is(1, "added 300 jobs, and then: line 301 is too large");
-    put(lines(300) + "x".repeat(9_000_000), "endless").is(1, "then: line 301 is too large");
+    put(tooLarge, "large").is(1, "added 300 jobs, and then: the job in line 301 is too large");
+    put(lines(300) + "x".repeat(9_000_000), "endless")
+        .is(1, "then: the job in line 301 is too large");
     put(lines(300) + "ä\n" + lines(300), "latin").is(1, "added 300 jobs, and then: line 301");
 
     for (String name : List.of("team/q", "large", "endless", "latin")) {

@@ -1,7 +1,6 @@
 package dev.dcore.cli.queue;
 
 import dev.dcore.cli.messages.MessageText;
-import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import dev.dcore.node.internal.context.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class JobBatches implements AutoCloseable {
   /// Bounds the jobs whose outcome a lost connection leaves unknown.
   private static final int JOBS_MAX = 256;
-
-  /// The store's limit for a batch, and for one job.
-  private static final int BYTES_MAX = QueueMachine.BODY_BYTES_MAX;
 
   // All fields are guarded by `this`.
   private List<byte[]> batch = new ArrayList<>();
@@ -49,7 +45,7 @@ final class JobBatches implements AutoCloseable {
     try {
       for (String job = input.next(); job != null; job = input.next()) {
         byte[] body = MessageText.bytes(job);
-        if (body.length > BYTES_MAX) {
+        if (body.length > JobInput.BYTES_MAX) {
           throw input.tooLarge();
         }
         if (!add(body)) {
@@ -79,7 +75,8 @@ final class JobBatches implements AutoCloseable {
   }
 
   private boolean hasRoomFor(byte[] body) {
-    return batch.isEmpty() || (batch.size() < JOBS_MAX && batchBytes + body.length <= BYTES_MAX);
+    return batch.isEmpty()
+        || (batch.size() < JOBS_MAX && batchBytes + body.length <= JobInput.BYTES_MAX);
   }
 
   @Override

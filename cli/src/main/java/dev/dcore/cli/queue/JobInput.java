@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.internal.base.TypedText;
-import dev.dcore.kernel.internal.store.queue.QueueMachine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// multi-line JSON object or array. Each job is returned as soon as it is complete, so the input
 /// can be an endless stream.
 final class JobInput {
+  /// The store's limit for one job, and for a batch.
+  static final int BYTES_MAX = 256 << 10;
+
   /// Maximum length of a line or a multi-line JSON value: twice the maximum job size. Without a
   /// limit, a missing line end or bracket could exhaust the memory.
-  private static final int CHARS_MAX = 512 << 10;
+  private static final int CHARS_MAX = 2 * BYTES_MAX;
 
   private final BufferedReader lines;
   private int lineNumber;
@@ -44,8 +46,7 @@ final class JobInput {
   /// Returns the error for a job that ends in the current line and exceeds the limit.
   IOException tooLarge() {
     return new IOException(
-        "line %d is too large: a job can have %d bytes"
-            .formatted(lineNumber, QueueMachine.BODY_BYTES_MAX));
+        "the job in line %d is too large: the limit is %d bytes".formatted(lineNumber, BYTES_MAX));
   }
 
   /// Like `readLine`, but with a limit.

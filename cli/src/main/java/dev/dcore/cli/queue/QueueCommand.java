@@ -105,6 +105,9 @@ public final class QueueCommand extends CommandGroup {
     /// The number of jobs from standard input that are known to be added.
     private final AtomicLong added = new AtomicLong();
 
+    /// Whether a batch is in flight, or has failed.
+    private volatile boolean inDoubt;
+
     /// Held while a batch is being added.
     private final ReentrantLock adding = new ReentrantLock(true);
 
@@ -137,6 +140,7 @@ public final class QueueCommand extends CommandGroup {
         for (List<byte[]> batch = input.next(); !batch.isEmpty(); batch = input.next()) {
           adding.lock();
           try {
+            inDoubt = true;
             // If a batch is refused, single puts add the jobs that fit and find the reason. They
             // also work with agents of 0.7.
             if (batch.size() == 1 || !putAll(session, batch)) {
@@ -144,6 +148,7 @@ public final class QueueCommand extends CommandGroup {
                 agent = putOne(agent, body);
               }
             }
+            inDoubt = false;
           } finally {
             adding.unlock();
           }
@@ -163,7 +168,7 @@ public final class QueueCommand extends CommandGroup {
     private int interrupted() {
       boolean isExact = false;
       try {
-        isExact = adding.tryLock(5, TimeUnit.SECONDS);
+        isExact = adding.tryLock(5, TimeUnit.SECONDS) && !inDoubt;
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
