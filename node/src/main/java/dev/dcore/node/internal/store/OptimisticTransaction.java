@@ -68,8 +68,6 @@ public final class OptimisticTransaction extends TextTransaction {
       "a listing or a time to live in a transaction needs release 0.8 on all agents and replicas:"
           + " upgrade them";
 
-  private static final String UNREADABLE = "the request cannot be read: message type";
-
   /// The innermost transaction of this thread, in any store.
   private static final ThreadLocal<@Nullable OptimisticTransaction> CURRENT = new ThreadLocal<>();
 
@@ -404,10 +402,8 @@ public final class OptimisticTransaction extends TextTransaction {
     try {
       return await(steps.commit(keys, listed.ranges(), ttls));
     } catch (GroupFailed e) {
-      // A leader or an agent of 0.7 says only that it cannot read the command.
-      throw e.code() == ErrorCode.UNSUPPORTED || e.sentence().startsWith(UNREADABLE)
-          ? new GroupFailed(ErrorCode.UNSUPPORTED, NEEDS_UPGRADE)
-          : e;
+      // An older leader says only that it cannot read the command.
+      throw e.code() == ErrorCode.UNSUPPORTED ? new GroupFailed(e.code(), NEEDS_UPGRADE) : e;
     }
   }
 

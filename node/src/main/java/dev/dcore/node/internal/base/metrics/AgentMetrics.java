@@ -57,8 +57,7 @@ public final class AgentMetrics {
         .execute(
             () -> {
               if (process.isPresent() && !node.whenDown().isDone()) {
-                // Loading the libraries on the agent's only carrier thread would stall all
-                // requests.
+                // On the only carrier thread, loading the libraries would stall all requests.
                 Thread _ = Thread.ofPlatform().daemon().name("dcore-metrics").start(this::load);
               }
             });
