@@ -15,7 +15,7 @@ record LockQueue(String ownPrefix, String blockerPrefix, String rootPrefix, int 
 
   /// Precedes the id in a semaphore's keys and its gate's, except in those of 0.7. Those have a
   /// hexadecimal digit there, so they sort first.
-  private static final String MARKER = "q";
+  private static final String SEMAPHORE_MARKER = "q";
 
   /// The marker for the keys of vacancy holders (see `ofVacancy`). It sorts before the ids of an
   /// election's candidates, which start with a hexadecimal digit.
@@ -26,11 +26,12 @@ record LockQueue(String ownPrefix, String blockerPrefix, String rootPrefix, int 
   }
 
   static LockQueue ofPermits(String prefix, int permits) {
-    return new LockQueue(prefix + permits + PERMITS_SEPARATOR + MARKER, prefix, prefix, permits);
+    return new LockQueue(
+        prefix + permits + PERMITS_SEPARATOR + SEMAPHORE_MARKER, prefix, prefix, permits);
   }
 
   static LockQueue ofGate(String prefix) {
-    return new LockQueue(prefix + MARKER, prefix, prefix, 1);
+    return new LockQueue(prefix + SEMAPHORE_MARKER, prefix, prefix, 1);
   }
 
   /// Returns the queue of a read lock.
@@ -51,19 +52,19 @@ record LockQueue(String ownPrefix, String blockerPrefix, String rootPrefix, int 
   /// The range of keys that this queue's contenders wait for.
   KeyRange awaited() {
     return ownPrefix.equals(blockerPrefix + VACANCY)
-        ? unmarked()
+        ? keysWithBareIds()
         : KeyRange.ofPrefix(Bytes.utf8(blockerPrefix));
   }
 
   /// The keys with no marker before their ids: an election's candidates, or the programs of 0.7 at
   /// a gate.
-  KeyRange unmarked() {
+  KeyRange keysWithBareIds() {
     return new KeyRange(Bytes.utf8(blockerPrefix + "0"), Bytes.utf8(blockerPrefix + "g"));
   }
 
   /// Whether a program of 0.7 has created this key of a semaphore.
-  boolean isUnmarked(byte[] contender) {
-    return Names.text(contender).indexOf(MARKER, rootPrefix.length()) < 0;
+  boolean lacksSemaphoreMarker(byte[] contender) {
+    return Names.text(contender).indexOf(SEMAPHORE_MARKER, rootPrefix.length()) < 0;
   }
 
   /// Whether this queue's contenders exclude each other, as writers do.

@@ -35,7 +35,7 @@ final class SemaphoreGate {
     this.loop = loop;
     this.lock = new StoreLock(loop, name, holder, queue, null);
     this.permits = permits;
-    this.keys = queue.unmarked();
+    this.keys = queue.keysWithBareIds();
   }
 
   /// The keys that programs of 0.7 create at the gate.
@@ -49,7 +49,12 @@ final class SemaphoreGate {
     if (blocker != null && !Names.text(blocker).startsWith(permits.ownPrefix())) {
       return true;
     }
-    // A failed read is retried, because going to the gate would cost the caller its place.
+    return !claim.hasOnlyPeers && readWithRetries(claim, deadline);
+  }
+
+  /// Retries a failed read, because going to the gate would cost the caller its place.
+  private boolean readWithRetries(ProtocolRunner claim, long deadline)
+      throws KvStoreFailed, InterruptedException {
     Backoff backoff = new Backoff(RETRY_FIRST, RETRY_MAX);
     while (!claim.hasOnlyPeers && !claim.ended.isDone()) {
       try {
@@ -87,7 +92,7 @@ final class SemaphoreGate {
       return true;
     }
     for (KvItem each : StoreCalls.list(loop.store(), Bytes.utf8(permits.rootPrefix()), deadline)) {
-      if (permits.isUnmarked(each.key())) {
+      if (permits.lacksSemaphoreMarker(each.key())) {
         permits.requireSamePermits(lock.name(), each.key());
       }
     }

@@ -44,7 +44,7 @@ public final class HotKeys {
 
   /// The length of the pause, as a multiple of the commit latency. It leaves time for another
   /// process's retry, which takes two commit latencies.
-  static final int PAUSE_LATENCIES = 3;
+  private static final int PAUSE_LATENCIES = 3;
 
   /// The most commits in flight on one key. One failure wastes them all.
   private static final int WINDOW_MAX = 256;
@@ -64,6 +64,11 @@ public final class HotKeys {
   public HotKeys(Scheduler scheduler, Duration stallTimeout) {
     this.scheduler = scheduler;
     this.stallTimeout = stallTimeout;
+  }
+
+  /// Returns the length of the pause after a run.
+  static long pauseNanos(long commitLatencyNanos) {
+    return Math.min(PAUSE_LATENCIES * commitLatencyNanos, RUN_NANOS_MAX);
   }
 
   /// The transactions that want one key. The first has the turn.
@@ -114,10 +119,6 @@ public final class HotKeys {
     /// take. Another that has waited longer thus goes first.
     boolean mustBackOff() {
       return failures > 1 && (long) failures * (PAUSE_LATENCIES + 1) < 2 * runRounds();
-    }
-
-    long pauseNanos() {
-      return Math.min(PAUSE_LATENCIES * commitLatencyNanos, RUN_NANOS_MAX);
     }
 
     void passOn(String key, Map<String, Optional<KvItem>> values, boolean isSure) {
@@ -264,7 +265,7 @@ public final class HotKeys {
           cachedValues.putAll(queue.latest);
           if (careful && queue.mustPause()) {
             queue.rounds = 0;
-            pauseNanos = queue.pauseNanos();
+            pauseNanos = pauseNanos(queue.commitLatencyNanos);
           }
         }
       }
@@ -276,7 +277,7 @@ public final class HotKeys {
       long nanos = 0;
       synchronized (HotKeys.this) {
         for (Place place : places.values()) {
-          nanos = place.queue.mustBackOff() ? place.queue.pauseNanos() : nanos;
+          nanos = place.queue.mustBackOff() ? pauseNanos(place.queue.commitLatencyNanos) : nanos;
         }
       }
       if (nanos > 0) {

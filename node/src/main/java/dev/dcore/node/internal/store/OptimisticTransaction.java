@@ -255,12 +255,12 @@ public final class OptimisticTransaction extends TextTransaction {
       steps.clear();
     }
     enclosing().forEach(each -> writeSet.keySet().forEach(each::requireNotOverwrittenAgain));
+    List<String> updated = new ArrayList<>(updatedPrefixes());
+    readSet.stream().filter(writeSet::containsKey).forEach(updated::add);
     if (conflicts == 0) {
       // If other transactions are queued for a key that this one updates, give up this attempt and
       // join the queue. Committing now would make them conflict.
-      contended.addAll(
-          store.hotKeys().among(readSet.stream().filter(writeSet::containsKey).toList()));
-      contended.addAll(store.hotKeys().among(updatedPrefixes()));
+      contended.addAll(store.hotKeys().among(updated));
       if (!contended.isEmpty()) {
         return false;
       }
@@ -276,14 +276,12 @@ public final class OptimisticTransaction extends TextTransaction {
     if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty() && listed.ranges().isEmpty()) {
       return true;
     }
-    List<String> updated = new ArrayList<>(updatedPrefixes());
-    readSet.stream().filter(writeSet::containsKey).forEach(updated::add);
-    store.loneRuns().pauseIfLong(updated);
+    store.longRuns().pauseIfLong(updated);
     long startNanos = store.scheduler().nanoTime();
     try {
       KvAnswer.Decided decided = sendCommit(compares, writes, reads);
       if (decided.succeeded()) {
-        store.loneRuns().onCommit(updated, startNanos);
+        store.longRuns().onCommit(updated, startNanos);
         writeSet.forEach((key, each) -> cache.put(key, item(key, each.value, decided.revision())));
         enclosing().forEach(it -> writeSet.keySet().forEach(key -> it.onNestedWrite(key, this)));
       } else {

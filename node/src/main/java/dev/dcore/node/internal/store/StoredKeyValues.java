@@ -47,7 +47,7 @@ public final class StoredKeyValues extends KeyValues {
   private final FencedStore store;
   private final Scheduler scheduler;
   private final HotKeys hotKeys;
-  private final LoneRuns loneRuns;
+  private final LongRuns longRuns;
 
   /// The local replica that holds the keys, or null if the keys are stored elsewhere.
   private final @Nullable ReplicaClient replica;
@@ -61,7 +61,7 @@ public final class StoredKeyValues extends KeyValues {
     this.replica = replica;
     this.scheduler = scheduler;
     this.hotKeys = new HotKeys(scheduler, Group.TIMEOUT);
-    this.loneRuns = new LoneRuns(scheduler);
+    this.longRuns = new LongRuns(scheduler);
   }
 
   @Override
@@ -73,8 +73,8 @@ public final class StoredKeyValues extends KeyValues {
     return scheduler;
   }
 
-  LoneRuns loneRuns() {
-    return loneRuns;
+  LongRuns longRuns() {
+    return longRuns;
   }
 
   HotKeys hotKeys() {

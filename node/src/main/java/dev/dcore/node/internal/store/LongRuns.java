@@ -9,7 +9,7 @@ import java.util.SequencedMap;
 /// Interrupts long runs of transactions on a key or a listed prefix. [HotKeys] does so only while
 /// the key has a queue. But a lone writer near the leader wins every race, so it never queues, and
 /// never learns that other processes are losing. Thread-safe.
-final class LoneRuns {
+final class LongRuns {
   private static final int KEYS_MAX = 1_024;
 
   /// The fewest commits in a run. On a slow disk, a shorter run would be mostly pause.
@@ -26,7 +26,7 @@ final class LoneRuns {
   /// The latest run on each key, with the least recently written key first.
   private final SequencedMap<String, Run> runs = new LinkedHashMap<>();
 
-  LoneRuns(Scheduler scheduler) {
+  LongRuns(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
@@ -54,7 +54,7 @@ final class LoneRuns {
   /// Records a successful commit that was sent at `sentNanos`.
   synchronized void onCommit(Collection<String> keys, long sentNanos) {
     long now = scheduler.nanoTime();
-    long end = now + Math.min(HotKeys.PAUSE_LATENCIES * (now - sentNanos), HotKeys.RUN_NANOS_MAX);
+    long end = now + HotKeys.pauseNanos(now - sentNanos);
     for (String key : keys) {
       Run run = runs.remove(key);
       if (run == null || sentNanos - run.endNanos >= 0) {
