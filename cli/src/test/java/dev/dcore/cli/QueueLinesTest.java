@@ -19,14 +19,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -35,8 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests `dcore queue put` with many lines of input, and the queue commands on failing connections.
-/// The one agent has a standalone store.
+/// Tests `dcore queue put` with many lines of input. The one agent has a standalone store.
 @Tag("real-time")
 class QueueLinesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -155,12 +151,10 @@ class QueueLinesTest {
   void aBatchWithoutAnAnswerIsReportedAsUnknownAndNotRepeated() throws Exception {
     AdminClient admin = AdminClient.of(agent.facts(), directory);
     Path token = Files.writeString(directory.resolve("own-token"), admin.token());
-    try (ServerSocket proxy = new ServerSocket(0, 0, LOOPBACK)) {
-      Thread.startVirtualThread(
-          () -> accept(proxy, admin.address().port(), QueueLinesTest::cutAtLine400));
-      String address = "127.0.0.1:" + proxy.getLocalPort();
-
-      Dcore.Ended ended = put(lines(900), "cut", "--agent", address, "--token-file=" + token);
+    int port = admin.address().port();
+    try (FaultyProxy proxy = new FaultyProxy(port, QueueLinesTest::cutAtLine400)) {
+      Dcore.Ended ended =
+          put(lines(900), "cut", "--agent", proxy.address(), "--token-file=" + token);
 
       ended.is(1, "and then: it is not known whether it was done: the next ");
       String[] numbers = ended.err().split("\\D+", -1);
@@ -170,86 +164,14 @@ class QueueLinesTest {
     }
   }
 
-  /// The job has one attempt, so it is dead if its visibility timeout expires.
-  @Test
-  void aWorkerLeavesASilentConnectionBeforeItLosesItsJob() throws Exception {
-    AdminClient admin = AdminClient.of(agent.facts(), directory);
-    Path token = Files.writeString(directory.resolve("worker-token"), admin.token());
-    Path done = directory.resolve("done");
-    put(lines(1), "silent", "--attempts", "1").succeeded();
-    try (ServerSocket proxy = new ServerSocket(0, 0, LOOPBACK)) {
-      Thread.startVirtualThread(
-          () -> accept(proxy, admin.address().port(), (from, to) -> silenceOnce(done, from, to)));
-      Process worker =
-          ChildCommand.builder(
-                  "queue",
-                  "work",
-                  "silent",
-                  "--time=15s",
-                  "--agent=127.0.0.1:" + proxy.getLocalPort(),
-                  "--token-file=" + token,
-                  "--",
-                  "touch",
-                  done.toString())
-              .start();
-      try {
-        Dcore.await(
-            "the job is acknowledged",
-            PATIENCE,
-            () -> {
-              assertEquals(List.of(), queue("silent").list(true, new byte[0], 1).get().jobs());
-              return stored("silent").isEmpty();
-            });
-      } finally {
-        worker.destroyForcibly();
+  private static FaultyProxy.Filter cutAtLine400() {
+    StringBuilder seen = new StringBuilder();
+    return bytes -> {
+      if (seen.append(new String(bytes, ISO_8859_1)).indexOf("line 400") >= 0) {
+        throw new IOException("cut");
       }
-    }
-  }
-
-  /// Drops everything once the file exists, unless the connection is newer than the file.
-  private static void silenceOnce(Path file, Socket from, Socket to) {
-    boolean isNewer = Files.exists(file);
-    try (from;
-        to) {
-      byte[] bytes = new byte[1 << 16];
-      for (int n; (n = from.getInputStream().read(bytes)) > 0; ) {
-        to.getOutputStream().write(bytes, 0, isNewer || !Files.exists(file) ? n : 0);
-      }
-    } catch (IOException _) {
-      // The other direction has closed the connection.
-    }
-  }
-
-  /// Connects each client to the agent, and runs `forward` in both directions.
-  private static void accept(ServerSocket proxy, int port, BiConsumer<Socket, Socket> forward) {
-    try {
-      while (true) {
-        Socket client = proxy.accept();
-        Socket server = new Socket(LOOPBACK, port);
-        Thread.startVirtualThread(() -> forward.accept(client, server));
-        Thread.startVirtualThread(() -> forward.accept(server, client));
-      }
-    } catch (IOException _) {
-      // The test has ended.
-    }
-  }
-
-  private static void cutAtLine400(Socket from, Socket to) {
-    try (from;
-        to) {
-      StringBuilder seen = new StringBuilder();
-      byte[] bytes = new byte[1 << 16];
-      for (int n = from.getInputStream().read(bytes);
-          n > 0;
-          n = from.getInputStream().read(bytes)) {
-        if (seen.append(new String(bytes, 0, n, ISO_8859_1)).indexOf("line 400") >= 0) {
-          return;
-        }
-        to.getOutputStream().write(bytes, 0, n);
-      }
-    } catch (IOException _) {
-      // The other direction has closed the connection.
-    }
+      return true;
+    };
   }
 
   private static String lines(int count) {

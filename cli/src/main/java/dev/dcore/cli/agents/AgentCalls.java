@@ -14,7 +14,7 @@ import java.util.function.Function;
 public final class AgentCalls {
   /// Timeout for store requests. It is long because a restarted store replays its log before it
   /// answers.
-  static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
+  public static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
   /// The timeout of a call for which the agent queries every member, a few dozen at a time.
   public static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(70);

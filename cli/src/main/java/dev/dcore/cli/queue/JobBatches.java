@@ -75,8 +75,7 @@ final class JobBatches implements AutoCloseable {
   }
 
   private boolean hasRoomFor(byte[] body) {
-    return batch.isEmpty()
-        || (batch.size() < JOBS_MAX && batchBytes + body.length <= JobInput.BYTES_MAX);
+    return batch.size() < JOBS_MAX && batchBytes + body.length <= JobInput.BYTES_MAX;
   }
 
   @Override

@@ -1,30 +1,21 @@
 package dev.dcore.cli.queue;
 
-import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.agents.NextPage;
-import dev.dcore.cli.agents.StoreSession;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
-import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.cli.messages.MessageText;
-import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.internal.base.ShownText;
-import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.internal.messaging.queue.QueueApi;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -102,15 +93,6 @@ public final class QueueCommand extends CommandGroup {
         description = "Maximum number of attempts (default: ${DEFAULT-VALUE}).")
     private int attempts;
 
-    /// The number of jobs from standard input that are known to be added.
-    private final AtomicLong added = new AtomicLong();
-
-    /// Whether a batch is in flight, or has failed.
-    private volatile boolean inDoubt;
-
-    /// Held while a batch is being added.
-    private final ReentrantLock adding = new ReentrantLock(true);
-
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return job == null
@@ -122,8 +104,6 @@ public final class QueueCommand extends CommandGroup {
       return new QueueApi.Put(queue, id, key, delay, attempts, body);
     }
 
-    /// Adds the jobs of standard input. Only one request is in flight, and a batch is added as a
-    /// whole or not at all, so the added jobs are always a prefix of the input.
     private int putLines() throws CommandFailed, InterruptedException {
       if (id != null) {
         throw CommandFailed.usage("--id is for one job: pass the job as an argument");
@@ -132,86 +112,10 @@ public final class QueueCommand extends CommandGroup {
       if (Terminal.INPUT.isOne()) {
         System.err.println("dcore: type one job per line, and press Ctrl-D to finish");
       }
-      // Pick an agent. The argument names an agent to avoid; empty means none.
-      AdminClient agent = agents.ofStore("");
-      try (JobBatches input = new JobBatches(new JobInput(System.in));
-          StoreSession session = StoreSession.forWrites(agents);
-          Interrupts _ = Interrupts.to(this::interrupted)) {
-        for (List<byte[]> batch = input.next(); !batch.isEmpty(); batch = input.next()) {
-          adding.lock();
-          try {
-            inDoubt = true;
-            // If a batch is refused, single puts add the jobs that fit and find the reason. They
-            // also work with agents of 0.7.
-            if (batch.size() == 1 || !putAll(session, batch)) {
-              for (byte[] body : batch) {
-                agent = putOne(agent, body);
-              }
-            }
-            inDoubt = false;
-          } finally {
-            adding.unlock();
-          }
-        }
-      } catch (CommandFailed | IOException e) {
-        throw new CommandFailed(addedText() + ", and then: " + e.getMessage(), e);
-      }
+      JobUpload upload = new JobUpload(agents, this::request);
+      long added = upload.run(new JobInput(System.in));
       return output.line(
-          new JsonObject().with("queue", queue).with("added", added.get()), _ -> addedText());
-    }
-
-    private String addedText() {
-      return "added " + Output.count(added.get(), "job");
-    }
-
-    /// Handles Ctrl-C or SIGTERM: lets the current batch end, and tells where to resume.
-    private int interrupted() {
-      boolean isExact = false;
-      try {
-        isExact = adding.tryLock(5, TimeUnit.SECONDS) && !inDoubt;
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
-      String doubt = isExact ? "" : "; the next batch may have been added too";
-      System.err.println("dcore: " + addedText() + ", and then: interrupted" + doubt);
-      return 1;
-    }
-
-    /// Adds one job, and returns the agent that took it, so that the next job can use it too.
-    private AdminClient putOne(AdminClient preferred, byte[] body)
-        throws CommandFailed, InterruptedException {
-      return agents.failOver(
-          preferred,
-          false,
-          () -> agents.ofStore(""),
-          agent -> {
-            var _ = AgentCalls.callStore(agent, QueueApi.PUT, request(body));
-            added.incrementAndGet();
-            return agent;
-          });
-    }
-
-    /// Adds the jobs with one command.
-    ///
-    /// @return false if none was added
-    /// @throws CommandFailed if the outcome is unknown
-    private boolean putAll(StoreSession session, List<byte[]> bodies) throws CommandFailed {
-      if ("".equals(key)) {
-        return false; // A batch would take it for no key.
-      }
-      try {
-        session
-            .queues()
-            .putAll(queue, bodies, delay, attempts, Objects.requireNonNullElse(key, ""));
-        added.addAndGet(bodies.size());
-        return true;
-      } catch (DcoreException e) {
-        if (!e.code().indeterminate()) {
-          return false;
-        }
-        String unknown = "the next " + bodies.size() + " jobs were added together or not at all: ";
-        throw new CommandFailed(AgentCalls.NOT_KNOWN + unknown + e.sentence(), e);
-      }
+          new JsonObject().with("queue", queue).with("added", added), _ -> upload.progress());
     }
 
     private static String text(QueueApi.Added put) {

@@ -1,5 +1,6 @@
 package dev.dcore.cli.queue;
 
+import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.StoreSession;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
@@ -208,7 +209,8 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
 
   /// Leaves time to acknowledge a job at another agent before it is redelivered.
   private Duration callTimeout() {
-    return Duration.ofMillis(Math.clamp(visibilityTimeout.toMillis() / 3, 5_000, 60_000));
+    long millisMax = AgentCalls.STORE_TIMEOUT.toMillis();
+    return Duration.ofMillis(Math.clamp(visibilityTimeout.toMillis() / 3, 5_000, millisMax));
   }
 
   private Duration graceAfterLoss() {
