@@ -25,6 +25,7 @@ public final class QueueSamples {
     all.put("put-all", new QueueCommand.PutAll("jobs", List.of(BODY, BODY), SECOND, 5, "ann"));
     all.put("delete-keyed", new QueueCommand.Delete("jobs", 300, true));
     all.put("take", new QueueCommand.Take("jobs", 10, 30 * SECOND));
+    all.put("early-take", new QueueCommand.Take("jobs", 1, SECOND, 300, 305, true, true));
     all.put("ack", new QueueCommand.Ack("jobs", 300, 305));
     all.put("release", new QueueCommand.Release("jobs", 300, 305, SECOND));
     all.put("fail", new QueueCommand.Fail("jobs", 300, 305, SECOND, "no route"));

@@ -76,14 +76,9 @@ public sealed interface QueueCommand {
       boolean needsAudit,
       boolean isEarly)
       implements QueueCommand {
-    public Take(
-        String queue, int max, long nanos, long ackNumber, long ackTaken, boolean needsAudit) {
-      this(queue, max, nanos, ackNumber, ackTaken, needsAudit, false);
-    }
-
     /// Creates a take that acknowledges nothing.
     public Take(String queue, int max, long nanos) {
-      this(queue, max, nanos, 0, 0, false);
+      this(queue, max, nanos, 0, 0, false, false);
     }
 
     public Optional<Ack> ack() {

@@ -34,7 +34,7 @@ class QueueUpgradeTest {
 
   private static byte[] take(long ackNumber, long ackTaken, boolean needsAudit) {
     return QueueMessages.COMMANDS.encode(
-        new QueueCommand.Take("q", 1, TAKE.nanos(), ackNumber, ackTaken, needsAudit));
+        new QueueCommand.Take("q", 1, TAKE.nanos(), ackNumber, ackTaken, needsAudit, false));
   }
 
   private static QueueAnswer.Taken taken(byte[] answer) throws Exception {

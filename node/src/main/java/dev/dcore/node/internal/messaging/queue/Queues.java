@@ -109,7 +109,8 @@ public final class Queues implements JobPort {
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
       throws DcoreException {
     QueueCommand.Take take =
-        new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility), 0, 0, agent != null);
+        new QueueCommand.Take(
+            queue, max, NANOSECONDS.convert(visibility), 0, 0, agent != null, false);
     List<TakenJob> first = TakenJob.allOf(queue, Failures.join(submitTake(take)));
     if (!first.isEmpty() || !wait.isPositive()) {
       return first;
@@ -187,7 +188,8 @@ public final class Queues implements JobPort {
   public Polled ackAndPoll(QueueCommand.Ack ack, Duration visibility) {
     long nanos = NANOSECONDS.convert(visibility);
     var take =
-        new QueueCommand.Take(ack.queue(), 1, nanos, ack.number(), ack.taken(), agent != null);
+        new QueueCommand.Take(
+            ack.queue(), 1, nanos, ack.number(), ack.taken(), agent != null, false);
     var reply = submitTake(take);
     // A store that was just restored may execute only the take.
     return new Polled(
