@@ -255,7 +255,7 @@ public final class OptimisticTransaction extends TextTransaction {
       steps.clear();
     }
     enclosing().forEach(each -> writeSet.keySet().forEach(each::requireNotOverwrittenAgain));
-    SortedSet<String> updated = new TreeSet<>(updatedPrefixes());
+    Set<String> updated = new TreeSet<>(updatedPrefixes());
     readSet.stream().filter(writeSet::containsKey).forEach(updated::add);
     if (conflicts == 0) {
       // If other transactions are queued for a key that this one updates, give up this attempt and
