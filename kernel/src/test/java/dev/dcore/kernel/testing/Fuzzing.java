@@ -42,8 +42,9 @@ public final class Fuzzing {
   /// garbage.
   public static <T> T allocatingAtMost(long bytesMax, Supplier<T> work) {
     long allocated = 0;
-    // The first run may include class loading and linking, so measure again if it is too high.
-    for (int run = 0; run < 2; run++) {
+    // Any run may include the JVM's one-time work, such as loading a class or specializing a method
+    // handle. The work's own allocations recur in every run.
+    for (int run = 0; run < 5; run++) {
       long before = THREADS.getCurrentThreadAllocatedBytes();
       T result = work.get();
       allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
