@@ -13,6 +13,7 @@ import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.internal.base.metrics.Alert;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,6 +58,9 @@ class AlertsIT {
   /// Allows for the scrape interval and a rule's `for` duration.
   private static final Duration FIRES_WITHIN = Duration.ofMinutes(3);
 
+  /// The same for the rule on subscribers, whose `for` is five minutes.
+  private static final Duration LAG_FIRES_WITHIN = FIRES_WITHIN.plusMinutes(4);
+
   private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5");
   private static final String LONE = "lone";
 
@@ -63,7 +68,7 @@ class AlertsIT {
   /// cluster or a fault that it lacks. `AlertChecksTest` fires them with synthetic samples.
   private static final Pattern BY_SAMPLES =
       Pattern.compile(
-          "Dcore(MixedVersions|TwoStores|BackupOverdue|NoSuccessor|ShortOfCpu|ShedsLoad"
+          "Dcore(MixedVersions|TwoStores|BackupOverdue|ShortOfCpu|ShedsLoad"
               + "|(Certificate|Credential|Authority|Crdt)\\w+)");
 
   /// In total, the writers exceed the 10,000 entries by which a replica may lag.
@@ -100,8 +105,6 @@ class AlertsIT {
     prometheus = Prometheus.start(directory, rules, agents);
     started.push(prometheus);
     Dcore.await("all are scraped", PATIENCE, () -> prometheus.scraped().size() == agents.size());
-    leader = dcore.client(dcore.leader());
-    followers = NAMES.stream().filter(name -> !name.equals(leader.name())).toList();
   }
 
   @AfterEach
@@ -114,6 +117,11 @@ class AlertsIT {
     // The disk of this machine may really be filling up.
     String firing = "ALERTS{alertstate='firing',alertname!='" + Alert.DISK_FILLS.title() + "'}";
     assertEquals(Set.of(), prometheus.labels("alertname", firing));
+    leaveSubscriberBehind(); // On a busy machine, this load can cause an election.
+    leader = dcore.client(dcore.leader());
+    followers = NAMES.stream().filter(name -> !name.equals(leader.name())).toList();
+    failSchedule();
+    killJob();
     expect(LONE, Alert.NOT_JOINED, Alert.NOT_READY, Alert.GOSSIP_CUT_OFF);
     if (mounted) {
       fillSmallDisk();
@@ -135,6 +143,8 @@ class AlertsIT {
     dcore.run("chaos", "kill", followers.get(3), "--force").succeeded();
     expected.put("DcoreAgentDown", followers.get(3));
     awaitExpected();
+    expect(leader.name(), Alert.SUBSCRIBER_LAGS);
+    awaitExpected(LAG_FIRES_WITHIN);
 
     List<String> unprovoked =
         Files.readAllLines(directory.resolve("rules.yml")).stream()
@@ -175,6 +185,38 @@ class AlertsIT {
     return AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
   }
 
+  /// Publishes more than the 16 MiB that a topic keeps by default.
+  private void leaveSubscriberBehind() throws Exception {
+    dcore.run("publish", "news", "first", "--durable").succeeded();
+    dcore.run("subscribe", "news", "--as", "reports", "--idle", "1s").succeeded();
+    AdminClient agent = dcore.client("n1");
+    for (int i = 0; i < 34; i++) {
+      agent.send("POST", "/v1/topic/publish", new byte[500 << 10], "topic", "news");
+    }
+  }
+
+  private void failSchedule() throws Exception {
+    try (DcoreClient client = DcoreClient.connect(dcore.dataDirectory())) {
+      var _ =
+          client.schedule(
+              "report",
+              "*/5 * * * * *",
+              ZoneOffset.UTC,
+              _ -> {
+                throw new IOException("no report");
+              });
+      expect(leader.name(), Alert.SCHEDULE_FAILED);
+      awaitExpected();
+    }
+  }
+
+  private void killJob() throws Exception {
+    dcore.run("queue", "put", "jobs", "doomed", "--attempts", "1").succeeded();
+    String receipt = dcore.run("queue", "take", "jobs").succeeded().out().split(" ", -1)[0];
+    dcore.run("queue", "release", "jobs", receipt).succeeded();
+    expect(leader.name(), Alert.JOBS_DEAD);
+  }
+
   private void fillSmallDisk() throws IOException {
     long free = Files.getFileStore(smallDisk).getUsableSpace();
     Files.write(smallDisk.resolve("filler"), new byte[(int) free - (4 << 20)]);
@@ -213,6 +255,7 @@ class AlertsIT {
     }
     expect(follower, Alert.UNWELL, Alert.NO_LEADER);
     expect(leader.name(), Alert.MEMBER_DEAD, Alert.REPLICA_SILENT, Alert.REPLICA_LAGS);
+    expect(leader.name(), Alert.VOTER_MISSING);
   }
 
   /// With one voter partitioned, every majority includes at least one of these two.
@@ -265,11 +308,15 @@ class AlertsIT {
   }
 
   private void awaitExpected() throws Exception {
+    awaitExpected(FIRES_WITHIN);
+  }
+
+  private void awaitExpected(Duration timeout) throws Exception {
     for (Map.Entry<String, String> each : expected.entrySet()) {
       String query = "ALERTS{alertstate='firing',alertname='" + each.getKey() + "'}";
       Dcore.await(
           each.getKey() + " fires for " + each.getValue() + "; see " + directory,
-          FIRES_WITHIN,
+          timeout,
           () -> prometheus.labels("instance", query).contains(each.getValue()));
       fired.add(each.getKey());
     }
