@@ -1,7 +1,6 @@
 package dev.dcore.checks.agents;
 
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.internal.base.Bytes;
 import dev.dcore.node.CrdtSet;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
@@ -9,6 +8,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.sim.program.Simulated;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -123,8 +123,8 @@ final class Bursts {
   }
 
   private void keys(KeyValues keys) throws Exception {
-    byte[] open = Bytes.utf8("open");
-    byte[] paid = Bytes.utf8("paid");
+    byte[] open = utf8("open");
+    byte[] paid = utf8("paid");
     pipelined("puts", i -> keys.put(key(i), open));
     pipelined("reads", i -> keys.get(key(i)));
     pipelined("swaps", i -> keys.compareAndSet(key(i), open, paid));
@@ -132,7 +132,7 @@ final class Bursts {
   }
 
   private byte[] key(int number) {
-    return Bytes.utf8(name + number);
+    return utf8(name + number);
   }
 
   private void jobs(String load, Dcore dcore) throws Exception {
@@ -169,5 +169,10 @@ final class Bursts {
 
   private void record(String load, long begunNanos) {
     nanos.put(load, nanos.getOrDefault(load, 0L) + Simulated.nanos() - begunNanos);
+  }
+
+  /// `Bytes.utf8` is internal, and has another package in the release.
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -28,6 +28,16 @@ final class LoadedMember {
     GRANT_PREFIX
   }
 
+  /// Issues a member's certificate. Runs on this build, because the classes are internal.
+  static final class Certificate {
+    public static void main(String[] arguments) throws IOException {
+      String name = arguments[0];
+      Peer peer = new Peer("dcore", name, Node.identity(DATA));
+      Path own = DATA.resolve(Credentials.DIRECTORY);
+      Credentials.issue(Path.of(Cluster.AUTHORITY), peer, List.of(name), own);
+    }
+  }
+
   private LoadedMember() {}
 
   public static void main(String[] arguments) throws Exception {
@@ -57,20 +67,13 @@ final class LoadedMember {
     Thread.sleep(Duration.ofDays(1));
   }
 
-  private static NodeBuilder builder(String name, Task task) throws IOException {
+  private static NodeBuilder builder(String name, Task task) {
     NodeBuilder builder =
         Node.builder().name(name).bind(name + ":7000").dataDirectory(DATA).seeds("n1:7000");
     return switch (task) {
       case CALLS -> builder.insecure(true).admin().expect(3);
       case GOSSIP -> builder.insecure(true).coordinator(Coordinators.gossip()).sharedKeys(true);
-      case GRANT_ROLE, GRANT_PREFIX -> {
-        Path own = DATA.resolve(Credentials.DIRECTORY);
-        if (Files.notExists(own)) {
-          Peer peer = new Peer("dcore", name, Node.identity(DATA));
-          Credentials.issue(Path.of(Cluster.AUTHORITY), peer, List.of(name), own);
-        }
-        yield builder.admin(name + ":8000").expect(3);
-      }
+      case GRANT_ROLE, GRANT_PREFIX -> builder.admin(name + ":8000").expect(3);
     };
   }
 

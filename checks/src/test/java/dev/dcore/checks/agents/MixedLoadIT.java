@@ -61,6 +61,7 @@ class MixedLoadIT {
           prepare();
           var _ = Cluster.shareAuthority(List.of("n1", "n2", "n3", "client"));
           for (String name : Cluster.AGENTS) {
+            Simulated.machine(name).start(LoadedMember.Certificate.class, name).awaitExit();
             start(name, oldJars, grant);
           }
           runTask("n1");
